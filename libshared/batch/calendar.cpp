@@ -23,7 +23,7 @@ int64_t midnight_of(CivilDate date) {
 
 }  // namespace
 
-int64_t calendar_part(int64_t moment, CalendarPart part) {
+[[gnu::flatten]] int64_t calendar_part(int64_t moment, CalendarPart part) {
   // A week belongs to the year of its Thursday.
   if (part >= CalendarPart::week) moment += (3 - civil_days(moment) % 7) * day_microseconds;
   const CivilDate date = civil_date(moment);
@@ -38,7 +38,7 @@ int64_t calendar_part(int64_t moment, CalendarPart part) {
   }
 }
 
-int64_t truncate_months(int64_t moment, int64_t months) {
+[[gnu::flatten]] int64_t truncate_months(int64_t moment, int64_t months) {
   const CivilDate date = civil_date(moment);
   if (months == 1) return start_of_day(moment) - (unsigned{date.day()} - 1) * day_microseconds;
   const unsigned month{date.month()};
@@ -74,7 +74,7 @@ std::string_view print_moment(const Cell& moment, TextBuffer& buffer) {
   return {buffer.data(), length};
 }
 
-std::optional<Cell> parse_moment(std::string_view text) {
+[[gnu::flatten]] std::optional<Cell> parse_moment(std::string_view text) {
   if (text.size() < date_length || text[4] != '-' || text[7] != '-') return std::nullopt;
   bool is_valid = true;
   const auto digit = [&](size_t at) {

@@ -17,7 +17,7 @@ using CallHook = std::function<Result<codec::Value>(uint32_t function, std::span
 
 class CallCache {
  public:
-  /// Beyond this, all results are forgotten.
+  /// Beyond this, all results are forgotten. If few were used again, the next calls bypass the cache.
   static constexpr size_t bytes_max = 4 << 20;
 
   explicit CallCache(CallHook hook) : hook_{std::move(hook)} {}
@@ -27,9 +27,14 @@ class CallCache {
   Result<Cell> call(uint32_t function, std::span<const Cell> arguments);
 
  private:
+  Result<Cell> call_hook(uint32_t function, std::span<const Cell> arguments);
+
   CallHook hook_;
   std::unordered_map<Bytes, codec::Value> results_;
   size_t bytes_ = 0;
+  size_t hits_ = 0;
+  size_t bypasses_left_ = 0;
+  codec::Value last_;
   Bytes key_;
   std::vector<TextBuffer> buffers_;
   std::vector<codec::ValueView> views_;

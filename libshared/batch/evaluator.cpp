@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <new>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -239,8 +240,11 @@ Result<Vector> Evaluator::apply_by_rows(uint32_t step, std::span<const Vector> o
   if (operation.op() == Op::call && !calls_.has_hook()) return decline("a function can run only in a gateway");
   if (results_.size() > 0) results_ = {};  // left by a failure
   std::vector<Cell> cells(operands.size());
+  const std::optional<size_t> variable = nodes_[step].only_variable;
   for (const uint32_t row : rows) {
-    for (size_t i = 0; i < cells.size(); ++i) cells[i] = operands[i].cell(row);
+    // In place: a copy of a cell that was just written stalls the processor.
+    for (size_t i = 0; i < cells.size(); ++i)
+      if (variable.value_or(i) == i || row == rows.front()) new (&cells[i]) Cell{operands[i].cell(row)};
     if (operation.op() == Op::call) {
       const auto result = calls_.call(static_cast<uint32_t>(operation.argument()), cells);
       if (!result) return std::unexpected(result.error());

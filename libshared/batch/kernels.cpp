@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
-#include <limits>
 
 #include "batch/wide_decimal.hpp"
 
@@ -127,12 +126,23 @@ std::optional<Vector> comparison_kernel(Outcomes outcomes, codec::Collation coll
   return std::nullopt;
 }
 
-/// For texts that hardly repeat. Others are better matched once for each entry.
-std::optional<Vector> like_kernel(std::optional<Pattern>& pattern, const Vector& x) {
-  if (!pattern || x.type != Type::text || !x.dictionary->is_ascii() || x.dictionary->size() < x.size / 2) return std::nullopt;
-  return truth_vector(x.size, x.nulls, make_array<int64_t>(x.size, [&](size_t i) {
-                        return !x.is_null(i) && pattern->matches(x.dictionary->bytes(x.codes[i]));
-                      }));
+/// For texts that hardly repeat. Others are better computed once for each entry.
+std::optional<Vector> text_kernel(Operation& operation, const Vector& a, const Vector& b) {
+  if (std::max(a.dictionary->size(), b.dictionary->size()) < a.size / 2) return std::nullopt;
+  const auto text = [](const Vector& x, size_t row) { return x.dictionary->bytes(x.codes[row]); };
+  Vector out = truth_vector(a.size, strict_result(Type::integer, a, b).nulls, nullptr);
+  if (is_comparison(operation.op()) && operation.collation() == codec::Collation::binary) {
+    const Outcomes outcomes = Outcomes::of(operation.op());
+    out.integers = make_array<int64_t>(a.size, [&](size_t i) { return outcomes.include(text(a, i).compare(text(b, i))); });
+  } else if (auto& pattern = operation.pattern(); pattern && a.dictionary->is_ascii()) {
+    out.integers = make_array<int64_t>(a.size, [&](size_t i) { return !a.is_null(i) && pattern->matches(text(a, i)); });
+  } else if (operation.op() == Op::length && a.dictionary->is_ascii()) {
+    out.integers = make_array<int64_t>(a.size, [&](size_t i) { return text(a, i).size(); });
+    out.find_bounds();
+  } else {
+    return std::nullopt;
+  }
+  return out;
 }
 
 // Arithmetic
@@ -171,9 +181,13 @@ std::optional<Vector> divide_integers(Op op, const Vector& a, const Vector& b) {
 
 std::optional<Vector> real_kernel(Op op, const Vector& a, const Vector& b) {
   Vector out = strict_result(Type::real, a, b);
+  const double* const x = a.reals.get();
   if (op == Op::add) out.reals = zip_arrays<double>(a.size, a.reals, b.reals, std::plus{});
   else if (op == Op::subtract) out.reals = zip_arrays<double>(a.size, a.reals, b.reals, std::minus{});
   else if (op == Op::multiply) out.reals = zip_arrays<double>(a.size, a.reals, b.reals, std::multiplies{});
+  else if (op == Op::absolute) out.reals = make_array<double>(a.size, [=](size_t i) { return x[i] < 0 ? -x[i] : x[i]; });
+  else if (op == Op::floor) out.reals = make_array<double>(a.size, [=](size_t i) { return std::floor(x[i]); });
+  else if (op == Op::ceiling) out.reals = make_array<double>(a.size, [=](size_t i) { return std::ceil(x[i]); });
   else out.reals = zip_arrays<double>(a.size, a.reals, b.reals, std::divides{});
   const bool may_underflow = op == Op::multiply || op == Op::divide;
   for (uint32_t row = 0; row < out.size; ++row) {
@@ -250,11 +264,20 @@ std::optional<Vector> decimal_kernel(Op op, int64_t argument, const Vector& a, c
   }
 }
 
+/// For a function of a moment's day. If the rows outnumber the days, it is called once for each day.
+template <class Function>
+Vector map_days(const Vector& x, Function function) {
+  const int64_t first = start_of_day(x.low), days = (x.high - first) / day_microseconds + 1;
+  if (days > x.size / 2) return map_integers(x, function);
+  const auto results = make_array<int64_t>(days, [&](int64_t day) { return function(first + day * day_microseconds); });
+  return map_integers(x, [first, of_day = results.get()](int64_t moment) { return of_day[(moment - first) / day_microseconds]; });
+}
+
 std::optional<Vector> calendar_kernel(Op op, int64_t argument, const Vector& x) {
   if (!is_in_calendar(x.low) || !is_in_calendar(x.high)) return std::nullopt;
   if (op == Op::calendar_part)
-    return map_integers(x, [=](int64_t moment) { return calendar_part(moment, static_cast<CalendarPart>(argument)); });
-  if (op == Op::truncate_months) return map_integers(x, [=](int64_t moment) { return truncate_months(moment, argument); });
+    return map_days(x, [=](int64_t moment) { return calendar_part(moment, static_cast<CalendarPart>(argument)); });
+  if (op == Op::truncate_months) return map_days(x, [=](int64_t moment) { return truncate_months(moment, argument); });
   if (op == Op::add_months) return map_integers(x, [=](int64_t moment) { return add_months(moment, argument); });
   const auto type = static_cast<Type>(argument);
   return with_type(type == Type::date ? map_integers(x, [](int64_t moment) { return start_of_day(moment); }) : x, type);
@@ -298,13 +321,13 @@ std::optional<Vector> run_kernel(Operation& operation, std::span<const Vector> o
   if (op >= Op::logical_and && op <= Op::logical_not) return logic_kernel(op, operands);
   if (op == Op::is_null)
     return truth_vector(a.size, nullptr, make_array<int64_t>(a.size, [nulls = null_flags(a)](size_t i) { return nulls[i]; }));
+  if (a.type == Type::text && b.type == Type::text) return text_kernel(operation, a, b);
   if (is_comparison(op)) return comparison_kernel(Outcomes::of(op), operation.collation(), a, b);
-  if (op == Op::like) return like_kernel(operation.pattern(), a);
   if (op == Op::from_moment && a.type == static_cast<Type>(operation.argument())) return with_type(a, Type::integer);
   if (a.type == Type::integer && b.type == Type::integer) return integer_kernel(operation, a, b);
   if (has_units(a) && has_units(b)) return decimal_kernel(op, operation.argument(), a, b);
   // One operand is real here, and so is each result.
-  if (op >= Op::add && op <= Op::divide && is_number(a.type) && is_number(b.type))
+  if (op >= Op::add && op <= Op::ceiling && is_number(a.type) && is_number(b.type))
     return real_kernel(op, *to_reals(a), *to_reals(b));
   return std::nullopt;
 }

@@ -22,7 +22,7 @@ struct Outcomes {
   Outcomes negated() const { return {!less, !equal, !greater}; }
   /// With the operands exchanged.
   Outcomes mirrored() const { return {greater, equal, less}; }
-  bool include(int order) const { return order < 0 ? less : order == 0 ? equal : greater; }
+  bool include(int order) const { return (less & (order < 0)) | (equal & (order == 0)) | (greater & (order > 0)); }
 };
 
 constexpr bool fits_bits(int64_t number, int64_t bits) { return number >> (bits - 1) == number >> 63; }

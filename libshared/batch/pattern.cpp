@@ -1,6 +1,7 @@
 #include "batch/pattern.hpp"
 
 #include <algorithm>
+#include <cstring>
 
 #include "batch/characters.hpp"
 
@@ -19,9 +20,27 @@ inline bool take_segment(std::string_view& text, std::string_view segment) {
   return true;
 }
 
+/// Returns a position before which the literal does not occur. It tests eight positions at a time for its first and last byte.
+size_t earliest_start(std::string_view text, std::string_view literal) {
+  constexpr uint64_t ones = 0x0101'0101'0101'0101;
+  const auto differences = [&](size_t at, uint8_t wanted) {
+    uint64_t word = 0;
+    std::memcpy(&word, text.data() + at, sizeof word);
+    return word ^ ones * wanted;
+  };
+  if (text.size() < literal.size() + 7) return 0;
+  for (size_t at = 0, last = text.size() - literal.size() - 7;; at = std::min(at + 8, last)) {
+    const uint64_t word = differences(at, literal.front()) | differences(at + literal.size() - 1, literal.back());
+    if (((word - ones) & ~word & ones << 7) != 0) return at;  // a byte of it is zero
+    if (at == last) return text.size();
+  }
+}
+
 /// Removes all up to the end of the first occurrence of a segment that is not empty.
 bool skip_past_segment(std::string_view& text, std::string_view segment) {
+  const std::string_view literal{segment.begin(), std::ranges::find(segment, '\0')};
   for (;; text.remove_prefix(1)) {
+    if (literal.size() > 1) text.remove_prefix(earliest_start(text, literal));
     const size_t start = segment.front() != 0 ? text.find(segment.front()) : character_bytes(text, 0);
     if (start >= text.size()) return false;
     text.remove_prefix(start);

@@ -86,7 +86,7 @@ Rows all_rows(uint32_t count) {
   return rows;
 }
 
-uint32_t Dictionary::add(const Cell& cell) {
+[[gnu::flatten]] uint32_t Dictionary::add(const Cell& cell) {
   DDB_ASSERT(!cell.is_null());
   TextBuffer buffer;
   bytes_.append(is_number(cell.type) ? BytesView{reinterpret_cast<const char*>(&cell.number), sizeof cell.number}

@@ -121,8 +121,11 @@ void VectorBuilder::encode_entries(Vector& out) {
     return slot.type == Type::null || slot.type >= Type::text ? slot.number
                                                               : dictionary_.add({slot.type, slot.scale, slot.number});
   });
-  dictionary_.seal();
-  out.dictionary = std::make_shared<Dictionary>(std::exchange(dictionary_, {}));
+  auto entries = std::make_shared<Dictionary>(dictionary_);
+  entries->seal();
+  out.dictionary = std::move(entries);
+  const Dictionary empty;
+  dictionary_ = empty;  // unlike a move, this keeps the memory for the next vector
 }
 
 }  // namespace ddb::batch

@@ -22,7 +22,10 @@ std::optional<WideDecimal> checked_decimal(WideDecimal::Units units, int scale) 
 }
 
 int count_digits(WideDecimal::Units magnitude) {
-  return static_cast<int>(std::upper_bound(wide_powers.begin(), wide_powers.end(), magnitude) - wide_powers.begin());
+  const auto upper = static_cast<uint64_t>(magnitude >> 64), lower = static_cast<uint64_t>(magnitude);
+  const int bits = upper != 0 ? 128 - std::countl_zero(upper) : 64 - std::countl_zero(lower);
+  const int at_least = bits * 1233 >> 12;  // times log10(2)
+  return at_least + (magnitude >= wide_powers[at_least] ? 1 : 0);
 }
 
 /// The division of two exact doubles rounds as reading the digits does.

@@ -150,6 +150,16 @@ TEST_CASE("evaluator: a function is called once for each distinct input, and dec
   CHECK(Evaluator::open(program, 1)->evaluate(call, chunk, all_rows(8)).error().code == Code::refused);
 }
 
+TEST_CASE("evaluator: calls stay right when their cache overflows and is bypassed") {
+  CallCache calls{
+      [](uint32_t, std::span<const codec::ValueView> arguments) { return Result<codec::Value>{codec::to_owned(arguments[0])}; }};
+  for (int i = 0; i < 1000; ++i) {
+    const std::string text = std::string(CallCache::bytes_max / 64, 'x') + std::to_string(i);
+    const Cell argument = Cell::of_text(text);
+    REQUIRE(calls.call(0, {&argument, 1}).value() == argument);
+  }
+}
+
 TEST_CASE("program: cycles, unknown columns and operations, deep nesting and exponential sharing are refused") {
   for (const Step& step : {Step{Op::logical_not, {0}}, Step{Op::column, {}, 1}, Step{Op::constant}, Step{static_cast<Op>(200)}})
     CHECK_FALSE(Program{{step}}.validate(1).has_value());

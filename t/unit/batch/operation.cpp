@@ -117,7 +117,8 @@ TEST_CASE("operation: patterns match as SQLite's do") {
     auto likes = Pattern::compile(like, "!", PatternKind::like_nocase).value(),
          globs = Pattern::compile(glob, "", PatternKind::glob).value();
     for (int tried = 0; tried < 10; ++tried) {
-      const std::string text = some_word(random, {"a", "a", "A", "é", "€", "%", "!"});
+      std::string text;
+      for (int words = std::max(1, tried - 3); words > 0; --words) text += some_word(random, {"a", "a", "A", "é", "€", "%", "!"});
       INFO(text, " by ", like, " and ", glob);
       REQUIRE(likes.matches(text) == (sqlite3_strlike(like.c_str(), text.c_str(), '!') == 0));
       REQUIRE(globs.matches(text) == (sqlite3_strglob(glob.c_str(), text.c_str()) == 0));
