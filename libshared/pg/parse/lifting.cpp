@@ -23,9 +23,13 @@ bool names_time(const Tokens& tokens, size_t i) {
 /// False for a parameter, and for keywords with which parameters could change the meaning, as in GROUP BY, where equal literals are the same
 /// expression.
 bool allows_lifting(const Tokens& tokens, size_t i) {
-  return tokens[i].kind != TokenKind::parameter && !names_time(tokens, i) &&
-         !tokens.is_any(i,
-                        {"GROUP", "DISTINCT", "UNION", "INTERSECT", "EXCEPT", "HAVING", "OVER", "WITH", "WINDOW", "TABLESAMPLE"});
+  if (tokens[i].kind == TokenKind::string) return !names_time(tokens, i);
+  if (tokens[i].kind != TokenKind::word) return tokens[i].kind != TokenKind::parameter;
+  static constexpr std::string_view words[]{"GROUP", "DISTINCT", "UNION",  "INTERSECT",   "EXCEPT", "HAVING",
+                                            "OVER",  "WITH",     "WINDOW", "TABLESAMPLE", "SYSTEM"};
+  const std::string_view word = tokens.text(i);
+  const auto is_it = [&](std::string_view one) { return (one[0] | ' ') == (word[0] | ' ') && sql::equal_nocase(one, word); };
+  return std::ranges::none_of(words, is_it);
 }
 
 /// An int4 that ends its expression.
@@ -39,7 +43,7 @@ bool is_last_number(const Tokens& tokens, size_t i) {
 
 }  // namespace
 
-std::optional<ParameterizedStatement> lifted(std::string_view statement) {
+[[gnu::flatten]] std::optional<ParameterizedStatement> lifted(std::string_view statement) {
   constexpr size_t numbers_max = 32;
   if (statement.size() > shared_bytes_max) return std::nullopt;
   const Tokens tokens = scan(statement);
@@ -52,9 +56,9 @@ std::optional<ParameterizedStatement> lifted(std::string_view statement) {
   int depth = 0;
   const bool inserts = tokens.is(0, "INSERT");
   bool values = false, condition = !tokens.is(0, "SELECT");
-  for (size_t i = 0; i < tokens.last(); ++i) {
+  for (size_t i = 1; i < tokens.last(); ++i) {
     if (!allows_lifting(tokens, i)) return std::nullopt;
-    depth += tokens.text(i) == "(" ? 1 : tokens.text(i) == ")" ? -1 : 0;
+    if (inserts) depth += tokens.text(i) == "(" ? 1 : tokens.text(i) == ")" ? -1 : 0;
     values = values || (inserts && depth == 0 && tokens.is(i, "VALUES"));
     condition = condition || tokens.is(i, "WHERE");
     if (!condition || !is_last_number(tokens, i)) continue;
@@ -63,7 +67,8 @@ std::optional<ParameterizedStatement> lifted(std::string_view statement) {
     if (!inserted && !(tokens.is_any(before, {"=", "<", ">", "<=", ">=", "<>", "!=", "+", "-"}) && is_operand(before - 1)))
       continue;
     std::from_chars(tokens.text(i).begin(), tokens.text(i).end(), out.numbers.emplace_back());
-    out.text += std::string{statement.substr(copied, tokens[i].offset - copied)} + "$" + std::to_string(out.numbers.size());
+    out.text.reserve(statement.size() + 2 * numbers_max);
+    out.text.append(statement, copied, tokens[i].offset - copied).append("$").append(std::to_string(out.numbers.size()));
     copied = tokens[i].end();
   }
   if (out.numbers.empty() || out.numbers.size() > numbers_max) return std::nullopt;

@@ -3,6 +3,8 @@
 
 #include <sqlite3.h>
 
+#include <algorithm>
+
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/unrefused_memory.hpp"
 #include "sql/write/plain_stage.hpp"
@@ -81,6 +83,16 @@ bool ByKey::assign(std::span<const ValueView> parameters, Row& row) const {
   }
   for (size_t i = 0; i < results.size(); ++i) row.values[form_.assigned[i]] = std::move(results[i]);
   return true;
+}
+
+bool ByKey::is_within_bounds(const Row& row) const {
+  return std::ranges::all_of(form_.bounds, [&](const ByKeyForm::Bound& bound) {
+    const Value& value = row.values[bound.position];
+    if (const auto* const real = std::get_if<double>(&value))
+      return static_cast<double>(bound.least) <= *real && *real <= static_cast<double>(bound.most);
+    const auto* const integer = std::get_if<int64_t>(&value);
+    return integer != nullptr ? bound.least <= *integer && *integer <= bound.most : codec::is_null(value);
+  });
 }
 
 SqlResult<void> ByKey::check(const Row& row) const {

@@ -11,7 +11,8 @@
 //   BK1. The short path makes the same requests, and has the same rows, counts and errors, as the ordinary path.
 //   BK2. Whatever takes SQLite's judgement is left to the ordinary path before any expression is evaluated, because expressions may have
 //        effects. The planner leaves triggers, CHECK, conflict clauses, generated columns, STRICT and comparisons; a run leaves values of
-//        the key, and stored rows, that an affinity would convert.
+//        the key, and stored rows, that an affinity would convert. Only an UPDATE without effects may have CHECKs, if they are
+//        bounds: where a row is not within them, the ordinary path computes it again and decides.
 #pragma once
 
 #include <cstddef>
@@ -43,6 +44,8 @@ class ByKey {
 
   /// Evaluates the expressions, and applies the columns' affinities. `row`: as it was, or all NULL. False: SQLite has the error.
   bool assign(std::span<const ValueView> parameters, Row& row) const;
+  /// True if the row certainly passes the table's CHECKs.
+  bool is_within_bounds(const Row& row) const;
   /// Errors: of NOT NULL, as SQLite's.
   SqlResult<void> check(const Row& row) const;
   /// The row of RETURNING; empty: there is no such clause.

@@ -3,9 +3,13 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <utility>
 
+#include "sql/condition/volatile_calls.hpp"
+#include "sql/parse/effects.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/table_query.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 #include "sql/write/plain_stage.hpp"
 
 namespace ddb::sql {
@@ -174,6 +178,26 @@ class ByKeyReader {
   std::vector<std::string> expressions_;  // by the position of their column; empty: it has none
 };
 
+/// False unless the condition compares columns of numbers with integers, and joins these by AND.
+bool add_bounds(const std::string& condition, ByKeyForm& form) {
+  const ParsedStatement s = parse_statement(condition);
+  if (s.tree().root() == nullptr) return false;
+  for (const SyntaxNode* const term : s.tree().root()->operands(NodeKind::conjunction)) {
+    if (!term->is(NodeKind::binary) || !s.is_any(term->token, {"<", "<=", ">", ">="})) return false;
+    const Column* const column = TableScope{s, form.table, form.table.name}.column((*term)[0]);
+    const auto value = literal(s, (*term)[1].span, [](std::string_view) { return 0.0; });
+    const auto* const end = value ? std::get_if<int64_t>(&*value) : nullptr;
+    if (column == nullptr || column->affinity < Affinity::numeric || end == nullptr || !std::in_range<int32_t>(*end))
+      return false;
+    ByKeyForm::Bound bound{form.table.position(column->id)};
+    const int64_t gap = s.is_any(term->token, {"<", ">"}) ? 1 : 0;
+    if (s.is_any(term->token, {">", ">="})) bound.least = *end + gap;
+    else bound.most = *end - gap;
+    form.bounds.push_back(bound);
+  }
+  return true;
+}
+
 }  // namespace
 
 std::optional<ByKeyForm> ByKeyForm::of(const ParsedStatement& s, const Schema& schema, sqlite3* db) {
@@ -186,9 +210,13 @@ std::optional<ByKeyForm> ByKeyForm::of(const ParsedStatement& s, const Schema& s
   const bool plain = head.with.empty() && head.on_conflict == OnConflict::none && head.from.empty() && head.order_limit.empty() &&
                      head.indexed_clause.empty();
   const Table* const table = one_row && plain ? schema.find_table(head.table) : nullptr;
-  if (table == nullptr || !has_plain_stage(*table, schema) || s.tree().root() == nullptr) return std::nullopt;
+  const bool updates = s.head.kind == StatementKind::update;
+  if (table == nullptr || !has_plain_stage(*table, schema, updates) || s.tree().root() == nullptr) return std::nullopt;
   const TableScope scope{s, *table, head.alias.empty() ? head.table : head.alias};
   ByKeyForm form{*table};
+  for (const TableDescriptor::Check& check : descriptor_of(*table).checks)
+    if (!add_bounds(check.expression, form)) return std::nullopt;
+  if (!form.bounds.empty() && (calls_routine(s.text) || VolatileCalls{db, schema, s}.in(head.set))) return std::nullopt;  // BK2
   return ByKeyReader{scope, form}.change(*s.tree().root(), db) ? std::optional{std::move(form)} : std::nullopt;
 }
 

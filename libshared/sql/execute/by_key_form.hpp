@@ -22,6 +22,13 @@ struct ByKeyForm {
     }
   };
 
+  /// What a CHECK such as stock >= 0 asks of a column of numbers. Both ends are included.
+  struct Bound {
+    size_t position = 0;
+    int64_t least = INT64_MIN;
+    int64_t most = INT64_MAX;
+  };
+
   /// Of a statement that SQLite has prepared on `db`, and that names no temporary object. nullopt: it needs the ordinary path.
   static std::optional<ByKeyForm> of(const ParsedStatement& s, const Schema& schema, sqlite3* db);
 
@@ -32,6 +39,7 @@ struct ByKeyForm {
   std::vector<size_t> assigned = {};  // in the order in which SQLite evaluates them
   std::vector<size_t> read = {};      // by the expressions, as parameters after the statement's own
   Query expressions = {};             // SELECT of one for each of `assigned`
+  std::vector<Bound> bounds = {};     // of an UPDATE without effects: all that the table's CHECKs say
 };
 
 }  // namespace ddb::sql

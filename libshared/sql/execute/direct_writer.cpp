@@ -32,7 +32,7 @@ std::optional<SqlResult<int64_t>> DirectWriter::change_by_key(const BoundPlan& b
   if (auto goes_on = progress_.check_interrupt(); !goes_on) return std::unexpected(goes_on.error());
   if (!*value) return 0;
   const auto before = decode_stored(plan.by_key->table(), *key, **value);
-  if (!before || !is_plain(plan.by_key->table(), *before)) return std::nullopt;
+  if (!before || !is_plain(plan.by_key->table(), *before) || !plan.by_key->is_within_bounds(*before)) return std::nullopt;
   if (stack_.statement().locks_found_rows)
     if (auto locked = txn_->reader().lock({&*key, 1}, plan.lock_mode()); !locked) return errors_.of_store(locked.error());
   const Stages::Found found{.key = *key, .value = **value, .row = *before};
@@ -40,13 +40,14 @@ std::optional<SqlResult<int64_t>> DirectWriter::change_by_key(const BoundPlan& b
 }
 
 /// `before`: nullptr for an INSERT.
-SqlResult<int64_t> DirectWriter::write(const BoundPlan& bound, const Stages::Found* before, OwnedRows& rows) {
+std::optional<SqlResult<int64_t>> DirectWriter::write(const BoundPlan& bound, const Stages::Found* before, OwnedRows& rows) {
   const ByKey& plan = *bound.plan->by_key;
   const Table& table = plan.table();
   const bool erases = bound.plan->kind == StatementKind::erase;
   settings_.announce(TriggerPass::changes);
   Row row = before != nullptr ? before->row : Row{.rowid = 0, .values = std::vector<Value>(table.columns.size())};
   if (!erases && !plan.assign(bound.values, row)) return errors_.of_step();
+  if (!plan.is_within_bounds(row)) return std::nullopt;
   const bool needs_rowid = before == nullptr && table.has_rowid();
   if (auto assigned = needs_rowid ? assign_rowid(table, row) : SqlResult<void>{}; !assigned)
     return std::unexpected(assigned.error());

@@ -8,7 +8,7 @@
 
 namespace ddb::sql {
 
-bool has_plain_stage(const Table& table, const Schema& schema) {
+bool has_plain_stage(const Table& table, const Schema& schema, bool but_checks) {
   const auto generated = [](const Column& column) { return column.generated != Generated::no; };
   const auto computed = [](const Index& index) { return index.unique && index.has_expressions(); };
   if (table.text || table.strict || !table.other.empty() || schema.beyond != nullptr ||
@@ -16,7 +16,7 @@ bool has_plain_stage(const Table& table, const Schema& schema) {
       std::ranges::any_of(table.indexes, computed) || !schema.triggers_of(table.name).empty())
     return false;
   const ParsedStatement create = parse_statement(table.sql);
-  return !create.contains(create.all(), "CHECK") && !create.contains(create.all(), "CONFLICT");
+  return (but_checks || !create.contains(create.all(), "CHECK")) && !create.contains(create.all(), "CONFLICT");
 }
 
 /// SQLite leaves the two ends of the range as they are.

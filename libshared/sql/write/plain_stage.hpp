@@ -7,7 +7,8 @@
 namespace ddb::sql {
 
 /// The stage does nothing to a row but apply affinities and NOT NULL.
-bool has_plain_stage(const Table& table, const Schema& schema);
+/// `but_checks`: it may have CHECKs, which the caller sees to.
+bool has_plain_stage(const Table& table, const Schema& schema, bool but_checks = false);
 
 /// True: the affinity does not convert the value. False: it may.
 bool stays_under(Affinity affinity, const ValueView& value);

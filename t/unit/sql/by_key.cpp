@@ -214,6 +214,15 @@ TEST_CASE_FIXTURE(BothPaths, "BK2: what takes SQLite's judgement is not done by 
   CHECK(same("SELECT v FROM made WHERE k = 1"));
 }
 
+TEST_CASE_FIXTURE(BothPaths, "BK2: an UPDATE by key leaves to SQLite the rows that are not within the bounds of a CHECK") {
+  setup("CREATE TABLE t (k int PRIMARY KEY, v numeric CHECK (v > 0 AND v <= 9)); INSERT INTO t VALUES (1, 5);");
+  for (const std::string value : {"v + 4", "1", "1.5", "NULL", "'2'"}) CHECK(same("UPDATE t SET v = " + value + " WHERE k = 1"));
+  CHECK(!same("UPDATE t SET v = 2 + 0 * random() WHERE k = 1"));
+  for (const std::string value : {"0", "10", "9.5", "'a'"})
+    CHECK(short_path.run("UPDATE t SET v = " + value + " WHERE k = 1", {}).starts_with("23514"));
+  CHECK(short_path.run("UPDATE t SET v = v / 4.0 WHERE k = 1 RETURNING v", {}).contains(":0.5,"));
+}
+
 TEST_CASE_FIXTURE(BothPaths, "a plan by key follows the schema, and yields to a temporary table") {
   setup("CREATE TABLE t (k int PRIMARY KEY, v); INSERT INTO t VALUES (1, 'stored');");
   const std::string select = "SELECT * FROM t WHERE k = 1";
