@@ -131,8 +131,20 @@ test_expect_success 'many roles get a key each; they log in with their settings,
 
 test_expect_success 'a role that owns something stays, and says what' '
 	sql boss boss -c "GRANT CREATE ON SCHEMA public TO ada" && sql ada hidden -c "CREATE TABLE hers (a int)" && test_expect_code 1 sql boss boss -c "DROP ROLE ada" 2>err && cat err && grep "owner of table hers" err &&
-	sql boss boss -c "DROP TABLE hers" -c "DROP OWNED BY ada" && test_expect_code 1 sql boss boss -c "DROP ROLE ada" 2>err && grep "in database own" err &&
-	ddb-route --database own -c "REASSIGN OWNED BY ada TO boss; DROP OWNED BY ada" && sql boss boss -c "DROP ROLE ada" && test_expect_code 2 sql ada hidden -c "SELECT 1" && test_stop gate
+	sql boss boss -c "DROP TABLE hers" -c "DROP OWNED BY ada" && test_expect_code 1 sql boss boss -c "SET ddb.strict = on" -c "DROP ROLE ada" 2>err && grep "in database own" err &&
+	sql ada hidden -c "\\c own" -c "CREATE VIEW peek AS TABLE tree; GRANT SELECT ON peek TO clerk" \
+		-c "CREATE FUNCTION peeked() RETURNS bigint LANGUAGE sql SECURITY DEFINER RETURN (SELECT count(*) FROM tree)" &&
+	sql boss boss -c "DROP ROLE ada" && test_expect_code 2 sql ada hidden -c "SELECT 1"
+'
+
+test_expect_success 'what a dropped role has left in another database gains no rights, also in a copy' '
+	sql boss boss -c "CREATE DATABASE heir TEMPLATE own" && ddb-dump --database own >own.sql && ddb-route --database loaded own.sql &&
+	for database in own heir loaded; do
+		sql clerk c -c "\\c $database" -c "\\dt" &&
+		test_expect_code 1 sql clerk c -c "\\c $database" -c "TABLE peek" 2>err && grep -e denied -e "any more" err &&
+		test_expect_code 1 sql clerk c -c "\\c $database" -c "SELECT peeked()" 2>err && grep -e denied -e "any more" err || return
+	done &&
+	sql boss boss -c "\\c heir" -c "ALTER FUNCTION peeked OWNER TO boss" -c "SELECT peeked()" && test_stop gate
 '
 
 test_expect_success 'SE7: nobody is trusted from afar by mistake' '

@@ -12,8 +12,11 @@ std::optional<uint64_t> RoleMap::present_id(uint64_t saved) {
 }
 
 void RoleMap::copy_rights(const sql::Access& from, sql::Access& to) {
+  // The objects of a dropped role get an id that no role reaches. Without an owner, its views and functions would have all rights.
+  constexpr uint64_t dropped_role_bit = sql::predefined::read_all_data / 2;
   for (const sql::Owner& owner : from.owners) {
     if (const auto role = present_id(owner.role)) to.owners.push_back({owner.object, *role, owner.revoked});
+    else if (saved_.find(owner.role) == nullptr) to.owners.push_back({owner.object, owner.role | dropped_role_bit});
   }
   for (const sql::Grant& grant : from.grants) {
     const auto role = present_id(grant.role);

@@ -93,7 +93,7 @@ RoleDependents dependents_of(const Role& role, const Schema& schema, const Acces
            schema.tables.at(grant.object).column(grant.column) == nullptr;
   };
   for (const Owner& owner : grants.owners)
-    if (owner.role == role.id) add("owner of ", owner.object);
+    if (owner.role == role.id && counts_privileges) add("owner of ", owner.object);
   for (const Grant& grant : grants.grants)
     if (grant.role == role.id && (counts_privileges || grant.grantable != 0) && !is_on_dropped_column(grant))
       add("privileges for ", grant.object);

@@ -27,7 +27,8 @@ struct RoleDependents {
   std::vector<std::string> objects{};  // "owner of table t"
   bool has_policies = false;
 };
-/// Without `counts_privileges`, it ignores those that the role cannot pass on. They may stay behind, because its id never returns.
+/// Without `counts_privileges`, only policies and grant options count. The rest may stay behind: the id never returns, and what
+/// would run with the rights of a dropped owner is refused.
 RoleDependents dependents_of(const Role& role, const Schema& schema, const Access& grants, bool counts_privileges);
 
 struct DependentsSearch {

@@ -136,7 +136,8 @@ TEST_CASE("SE20: a role is not both dropped and given a table, at whichever requ
       for (int request = 0, left = -1; left < 0; ++request) {
         INFO(gift, ", ", drop_is_outer, ", ", request);
         TwoDatabases both;
-        const auto step = [&](bool drops) { return drops ? script(*both.main, "DROP ROLE ada") : script(*both.first, gift); };
+        const auto strict = both.cluster.session({.is_strict = [] { return true; }});
+        const auto step = [&](bool drops) { return drops ? script(*strict, "DROP ROLE ada") : script(*both.first, gift); };
         left = request;
         both.cluster.meta.on_request = [&](const char*) {
           if (left-- == 0) step(!drop_is_outer);
