@@ -117,14 +117,24 @@ def book_twice(world: World, random: Random) -> None:
     world.cluster.pg_sql("DROP TABLE IF EXISTS seats")
 
 
-def fragments(world: World, random: Random) -> None:
+def compare_report(world: World, random: Random, pragma: str, values: tuple[str, str]) -> None:
     """The comparison is one transaction, so both forms read the same rows."""
     table = random.choice(["account", "sale", "audit", "visit"])
     query = f"SELECT json_array(count(*), sum(t.shop * 3), count(DISTINCT step)) FROM {table} t LEFT JOIN client USING (shop)"
-    script = "".join(f"PRAGMA disabled_mechanisms = {one}; {query}; " for one in ("fragment_costs", "fragments") * 3)
+    script = "".join(f"PRAGMA {pragma} = {one}; {query}; " for one in values * 3)
     answers = world.cluster.run("ddb-route", "--no-header", "-c", f"BEGIN; {script} COMMIT").splitlines()
     if len(answers) != 6 or len(set(answers)) != 1:
-        raise Fault(f"with and without fragments, {query} gives {answers}")
+        raise Fault(f"with {pragma} in {values}, {query} gives {answers}")
+
+
+def fragments(world: World, random: Random) -> None:
+    compare_report(world, random, "disabled_mechanisms", ("fragment_costs", "fragments"))
+
+
+def batches(world: World, random: Random) -> None:
+    """Later rounds find cached columns, which the clients have changed meanwhile."""
+    for _ in range(4):
+        compare_report(world, random, "batches", ("force", "off"))
 
 
 def join_statement(group: str, tables: Sequence[str]) -> str:
@@ -399,6 +409,7 @@ OPERATIONS = {
     "bulk": Operation(bulk, "load and change a table in transactions that spill, and drop it"),
     "typed-keys": Operation(typed_keys, "index intervals, and insert equal ones that have other texts, in both dialects"),
     "locks": Operation(book_twice, "let two transactions lock one seat, and book it if it is free"),
+    "batches": Operation(batches, "run reports in batches and row by row, at one timestamp"),
     "fragments": Operation(fragments, "run a query in fragments and unsplit, at one timestamp"),
     "group": Operation(group, "move tables into a group"),
     "ungroup": Operation(ungroup, "move tables out of their groups"),

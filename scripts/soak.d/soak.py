@@ -89,7 +89,7 @@ def enter_directory(options: argparse.Namespace) -> Path:
     for program in *(f"{options.bin.resolve()}/ddb-{name}" for name in PROGRAMS), "sqlite3", "openssl":
         if not shutil.which(program):
             fail(os.EX_UNAVAILABLE, f"there is no {program}: build or install it")
-    for name in [name for name in os.environ if name.startswith(("DDB_", "PG", "AWS_")) and name != "DDB_TEST_RUNS"]:
+    for name in [name for name in os.environ if name.startswith(("DDB_", "PG", "AWS_")) and not name.startswith("DDB_TEST_")]:
         del os.environ[name]
     os.environ.update(PATH=f"{options.bin.resolve()}:{SCRIPTS}:{os.environ['PATH']}", DDB_CLOCK="2ms")
     try:

@@ -173,7 +173,8 @@ Tokens scan(std::string_view text) {
   for (size_t at = 0;;) {
     const sql::Token plain = sql::Lexer{text, skip_space(text, at)}.next();
     at = plain.end();
-    const Token token = plain.kind == TokenKind::end ? Token{plain} : own(text, plain, tokens, open_brackets);
+    const bool is_plain = plain.kind == TokenKind::end || (plain.kind == TokenKind::word && plain.size > 1);
+    const Token token = is_plain ? Token{{TokenKind::end, at, 0}} : own(text, plain, tokens, open_brackets);
     if (token.size == 0) {
       tokens.all_.push_back({plain});
       if (plain.kind == TokenKind::end) return tokens;

@@ -10,6 +10,7 @@ import reports
 from cluster import Cluster, Failure, processor_us
 from sqlfile import Statement, read_statements
 
+ROW_BY_ROW = "PRAGMA batches = off"  # batches would take these reports from the fragments
 ROUNDS = 3
 
 
@@ -63,14 +64,14 @@ def timed(cluster: Cluster, *commands: str) -> tuple[list[dict[str, str]], dict[
 def measure(cluster: Cluster, only: str) -> list[dict[str, str]]:
     rows = []
     for query in queries(only):
-        route = psql(cluster, f"EXPLAIN ROUTE ANALYZE {query.sql}")
+        route = psql(cluster, ROW_BY_ROW, f"EXPLAIN ROUTE ANALYZE {query.sql}")
         row = {"query": query.name, "nodes": str(cluster.nodes)}
         row["fragments"] = str(sum(line["path"].startswith("fragment") for line in route))
         row["rows"] = route[-1]["rows"]
         figures = defaultdict(list)
         for _ in range(ROUNDS):
-            answer, split = timed(cluster, query.sql)
-            wanted, unsplit = timed(cluster, "PRAGMA disabled_mechanisms = fragments", query.sql)
+            answer, split = timed(cluster, ROW_BY_ROW, query.sql)
+            wanted, unsplit = timed(cluster, ROW_BY_ROW, "PRAGMA disabled_mechanisms = fragments", query.sql)
             if answer != wanted:
                 raise Failure(f"{query.name} has another answer without fragments")
             for name, figure in [*split.items(), *((f"unsplit_{name}", figure) for name, figure in unsplit.items())]:
