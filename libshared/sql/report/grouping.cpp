@@ -68,8 +68,21 @@ std::optional<Compiled> Grouping::match(const SyntaxNode& node) {
   const bool is_key = std::ranges::count(key_texts_, s.cut(node.span)) > 0;
   const Compiled value = is_key ? scope_.compile(node) : scope_.compile(node, without_joins);
   const Computed* const key = value && !value->is_constant() ? find_key(*value) : nullptr;
-  if (key == nullptr) return std::nullopt;
-  return column_scalar(key->id, value->traits);
+  if (key != nullptr) return column_scalar(key->id, value->traits);
+  return node.is(NodeKind::subquery) ? join_correlated(node) : std::nullopt;
+}
+
+/// A subquery that aggregates is joined with the rows, and each group takes its value from the first one.
+std::optional<Compiled> Grouping::join_correlated(const SyntaxNode& subquery) {
+  NameResolver& names = planning_.names;
+  const SyntaxNode* const select = subquery[0].child(NodeKind::select);
+  if (select == nullptr || !names.has_aggregate(*select) || names.is_closed(subquery)) return std::nullopt;
+  if (subquery.clause().is(NodeKind::result) && scope_.keeps_few_rows()) return std::nullopt;
+  for (const SyntaxNode* const column : find_nodes(subquery, NodeKind::column))
+    if (const auto outer = match(*column); outer && !*outer) return std::nullopt;
+  const Compiled value = scope_.compile(subquery);
+  if (!value) return std::nullopt;
+  return column_scalar(add_call({.function = AggregateFunction::first, .argument = *value}), value->traits);
 }
 
 Compiled Grouping::compile(const SyntaxNode& expression) {

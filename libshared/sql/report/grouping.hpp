@@ -22,7 +22,7 @@ class Grouping {
   /// Adds a call unless an equal one is there, and returns its column.
   ColumnId add_call(AggregateCall call);
 
-  /// Returns the value of a node that is an aggregate, a key or a column of this SELECT; nullopt: it is none of these.
+  /// Returns the value of a node that is an aggregate, a key, a column or a joined subquery; nullopt: it is none of these.
   std::optional<Compiled> match(const SyntaxNode& node);
   Compiled compile(const SyntaxNode& expression);
   Compiled value_of(const optimize::SourceColumn& column);
@@ -34,6 +34,7 @@ class Grouping {
 
  private:
   const Computed* find_key(const Scalar& value) const;
+  std::optional<Compiled> join_correlated(const SyntaxNode& subquery);
   bool is_determined(const optimize::Source& source) const;
 
   Scope& scope_;

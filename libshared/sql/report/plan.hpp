@@ -122,6 +122,7 @@ struct Step {
   Operator root{};
   std::string output{};   // the name of the table from which SQLite reads root.columns
   std::string columns{};  // of that table, as CREATE TABLE has them; at least one
+  bool streams = false;   // without it, a cursor would compute only the rows that are fetched
 };
 
 struct Report {

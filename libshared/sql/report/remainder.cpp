@@ -75,13 +75,13 @@ Planned<void> Remainder::rewrite(const SyntaxNode& node) {
   return node.is(NodeKind::result) ? keep_name(node) : Planned<void>{};
 }
 
-/// A subquery of each row becomes a join, unless groups or a LIMIT leave SQLite few rows to run it for.
+/// A subquery of each row becomes a join, unless SQLite will run it for few of the rows.
 std::optional<Compiled> Remainder::computed_by_step(const SyntaxNode& node) {
   if (subquery_of(*node.parent) == &node) return std::nullopt;
   if (grouping_ != nullptr) return grouping_->match(node);
   const SyntaxNode* const subquery = subquery_of(node);
   if (subquery == nullptr || planning_.names.is_closed(*subquery)) return std::nullopt;
-  if (!scope_.block().limit.empty() || planning_.names.has_groups(scope_.select())) return std::nullopt;
+  if (scope_.keeps_few_rows() || planning_.names.has_groups(scope_.select())) return std::nullopt;
   if (Compiled value = scope_.compile(node)) return value;
   return std::nullopt;
 }

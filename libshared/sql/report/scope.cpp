@@ -206,6 +206,13 @@ Compiled Scope::value_of(const optimize::SourceColumn& column) const {
   return value->second;
 }
 
+bool Scope::keeps_few_rows() const {
+  constexpr double few_share = 0.1;
+  if (block_.limit.empty()) return false;
+  const double limit = planning_.rewrite.estimator.limit_of(block_).value_or(0);
+  return std::ranges::any_of(graph_.inputs, [&](const Operator& input) { return limit < input.rows * few_share; });
+}
+
 Compiled Scope::compile(const SyntaxNode& expression, const Override& first) {
   std::string problem;
   Compiled compiled = planning_.compiler.compile(expression, resolver(first, problem));

@@ -34,6 +34,8 @@ class Scope {
   Compiled compile_aggregate(const SyntaxNode& call, const ScalarCompiler::AddAggregate& add);
   /// The column may be one of an outer scope.
   Compiled value_of(const optimize::SourceColumn& column) const;
+  /// True if a LIMIT may leave only a small part of the rows.
+  bool keeps_few_rows() const;
 
  private:
   using Values = std::map<std::string, Compiled>;  // by the column's name in lower case

@@ -35,17 +35,31 @@ bool repeats_float_sum(Planning& planning, const SyntaxNode& call, const SyntaxN
   return false;
 }
 
+/// True for the sum of a subquery that only scales a result of the statement, as in sum(x) / (SELECT sum(x) ...).
+bool is_shown_total(const Syntax& s, const SyntaxNode& call) {
+  const SyntaxNode* node = select_around(call)->parent->parent;
+  if (node == nullptr || !node->is(NodeKind::subquery)) return false;
+  do node = node->parent;
+  while (node->is(NodeKind::call) || node->is(NodeKind::parentheses) ||
+         (node->is(NodeKind::binary) && s.is_any(node->token, {"*", "/"})));
+  return node->is(NodeKind::result) && select_around(*node)->parent == s.tree().root();
+}
+
 /// FR7: the statement may compare two sums of the same floats.
 bool may_compare_float_sums(Planning& planning) {
   const Syntax& s = planning.rewrite.s;
   auto sums = find_nodes(*s.tree().root(), NodeKind::call);
   std::erase_if(sums, [&](const SyntaxNode* call) {
-    return !optimize::may_sum_floats(s, *call, false) || !planning.names.is_aggregate(*call);
+    return !optimize::may_sum_floats(s, *call, false) || !planning.names.is_aggregate(*call) || is_shown_total(s, *call);
   });
   for (const SyntaxNode* const call : sums)
     for (const SyntaxNode* const other : sums)
       if (repeats_float_sum(planning, *call, *other)) return true;
   return false;
+}
+
+bool has_aggregate_operator(const Operator& tree) {
+  return std::holds_alternative<Aggregate>(tree.action) || std::ranges::any_of(tree.inputs, has_aggregate_operator);
 }
 
 bool has_scan(const Operator& tree) {
@@ -99,7 +113,9 @@ class SelectPlanner {
     std::vector<ColumnId> returned;
     for (const Computed& column : remainder_.columns()) returned.push_back(column.id);
     if (!prune_columns(*tree, returned)) return std::unexpected("a subquery depends on rows that it cannot be joined with");
-    return PlannedSelect{{*std::move(tree), output_, remainder_.declaration()}, remainder_.replacements()};
+    const bool streams = select_.parent->parent == nullptr && !top_ && !has_aggregate_operator(*tree) &&
+                         optimize::streams_rows(planning_.rewrite, block_);
+    return PlannedSelect{{*std::move(tree), output_, remainder_.declaration(), streams}, remainder_.replacements()};
   }
 
  private:
@@ -140,7 +156,25 @@ class SelectPlanner {
       if (!add(compile((*group_by)[i]), descending, false)) return std::nullopt;
     }
     if (top.order.empty()) return std::nullopt;
+    add_result_checks(top);
     return top;
+  }
+
+  /// SQLite computes results also for rows that later drop out of its sorter, and raises their errors.
+  /// A last term that computes them, and is always true, makes the step decline for these.
+  void add_result_checks(TopN& top) {
+    std::vector<Scalar> checks;
+    for (const Meaning& output : planning_.names.outputs_of(select_)) {
+      if (!output.column && !find_nodes(*output.expression, NodeKind::subquery).empty()) continue;
+      const Compiled value = !output.column ? compile(*output.expression)
+                             : groups_      ? grouping_.value_of(*output.column)
+                                            : scope_.value_of(*output.column);
+      if (!value || is_column(*value) || value->is_constant() || std::ranges::count(top.order, *value, &TopN::Term::key) > 0)
+        continue;
+      const Scalar is_null = kernel_scalar(batch::Op::is_null, {*value});
+      checks.push_back(kernel_scalar(batch::Op::greater_equal, {is_null, integer_scalar(0)}));
+    }
+    if (!checks.empty()) top.order.push_back({kernel_scalar(batch::Op::logical_and, std::move(checks))});
   }
 
   /// True if ORDER BY leaves no ties among the groups.
@@ -186,17 +220,24 @@ class SelectPlanner {
     return groups_ && grouping_.aggregate().keys.empty() && std::ranges::all_of(grouping_.aggregate().calls, is_at_end_of_key);
   }
 
+  bool ends_early(const Operator& tree, const CostModel& model) const {
+    constexpr double top_row_cost = 4;
+    constexpr double having_error = 20;  // no statistics tell how few groups pass HAVING
+    if (!may_end_early_ || (first_term_ && !model.is_in_key_order(*first_term_))) return false;
+    if (!top_) return !groups_ || !planning_.names.has_windows(select_);
+    const double walk = model.loop_cost() * *limit_ / tree.rows * (block_.having.empty() ? 1 : having_error);
+    return walk < std::max<double>(model.batch_cost() + *limit_ * top_row_cost, optimize::long_read_rows);
+  }
+
   /// Returns why SQLite is faster, or nullptr (RP7).
   const char* drawback(const Operator& tree) {
     // Rows that could flow to the client one by one cost more, because a step holds all of them first.
     constexpr double streamed_row_cost = 2, held_row_cost = 0.4;
-    constexpr double cost_min = optimize::long_read_rows;
     const CostModel model{tree, planning_.cardinality};
     const double loops = model.loop_cost(), batches = model.batch_cost();
-    if (loops < cost_min || reads_extremes_of_keys(model)) return "it reads few rows";
+    if (loops < optimize::long_read_rows || reads_extremes_of_keys(model)) return "it reads few rows";
     if (loops < batches) return "an index finds its rows faster";
-    const bool ends_early = may_end_early_ && (!first_term_ || model.is_in_key_order(*first_term_));
-    if (ends_early && (!top_ || loops * *limit_ / tree.rows < std::max(batches, cost_min))) return "its LIMIT ends it early";
+    if (ends_early(tree, model)) return "its LIMIT ends it early";
     const bool streams = !block_.distinct && !planning_.rewrite.resolver.aggregates(block_) && !has_join(tree);
     const double handing_over = top_ ? *limit_ * held_row_cost : tree.rows * (streams ? streamed_row_cost : held_row_cost);
     return loops < batches + handing_over ? "it returns most of the rows that it reads" : nullptr;

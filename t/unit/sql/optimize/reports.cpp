@@ -56,6 +56,14 @@ TEST_CASE("reports: the remainder keeps names, affinities, collations and orders
   });
 }
 
+TEST_CASE("reports: a row beyond the LIMIT raises its error") {
+  Database database;
+  CHECK(script(*database.session(),
+               "CREATE TABLE t(n INT); INSERT INTO t VALUES (-9223372036854775808), (1); PRAGMA batches = force;"
+               "SELECT abs(n) FROM t ORDER BY n + 1 DESC LIMIT 1")
+            .contains("integer overflow"));
+}
+
 TEST_CASE("reports: only closed queries run once (RP2)") {
   check_forced_reports({
       {"WITH c(k, m) AS (SELECT n, count(*) FROM b GROUP BY n LIMIT 9) SELECT id FROM a, c WHERE n = k AND m = (SELECT max(m) "
@@ -93,6 +101,7 @@ TEST_CASE("reports: subqueries become joins (RP6)") {
       {"SELECT n, sum(id) FROM (SELECT id, n FROM a UNION ALL SELECT a, n FROM b) GROUP BY n HAVING n > 5 ORDER BY n", "append"},
       {"SELECT id FROM (SELECT id, rank() OVER (PARTITION BY n ORDER BY r DESC) AS k FROM b) WHERE k = 1 ORDER BY 1",
        "anti hash"},
+      {"SELECT n, max(id) FROM a GROUP BY n HAVING count(*) > (SELECT count(*) FROM b WHERE b.n = a.n)", "left hash"},
       {"SELECT n IN (SELECT n FROM b), count(*) FROM a GROUP BY 1", "mark hash"},
       {"SELECT sum(id) FROM a WHERE (SELECT count(*) FROM b WHERE b.a = a.id) = 0", "left hash"},
       {"SELECT (SELECT total(r) + 1 FROM b WHERE b.a = a.id), (SELECT n FROM b WHERE b.id = a.n) = '5' FROM a ORDER BY id",
@@ -121,6 +130,7 @@ TEST_CASE("reports: statistics choose between batches and indexes (RP4, RP7)") {
                     {"SELECT m FROM bought WHERE buyer = 5", ""},
                     {"SELECT sum(kind) FROM sale JOIN item ON item.id = item WHERE buyer = 5 OR sale.id = 9", ""},
                     {"WITH c(k, m) AS (SELECT id, n FROM sale WHERE n * n > 9) SELECT m FROM c ORDER BY k LIMIT 3", ""},
+                    {"SELECT id FROM sale ORDER BY buyer, id LIMIT 3 OFFSET 2500", ""},
                     {"SELECT min(buyer), max(id) FROM sale", ""},
                     {"SELECT EXISTS (SELECT 1 FROM sale WHERE n * n = 9)", ""},
                     {"SELECT id FROM sale WHERE n > 0", ""},
