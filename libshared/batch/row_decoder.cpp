@@ -1,6 +1,7 @@
 #include "batch/row_decoder.hpp"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <utility>
 
@@ -12,6 +13,23 @@ namespace ddb::batch {
 namespace {
 
 using ItemType = codec::Unpacker::Type;
+
+/// The size of an item by its first byte; zero: that does not tell. Passing a cell by this table takes no branch on its type.
+constexpr auto item_sizes = [] {
+  std::array<uint8_t, 256> sizes{};
+  for (size_t tag = 0; tag < sizes.size(); ++tag) {
+    if (tag <= 0x7f || tag >= 0xe0 || tag == 0xc0) sizes[tag] = 1;                          // small integers, NULL
+    if (tag >= 0xa0 && tag <= 0xbf) sizes[tag] = static_cast<uint8_t>(1 + tag % 32);        // short texts
+    if (tag >= 0xca && tag <= 0xd3) sizes[tag] = static_cast<uint8_t>(1 + (1 << tag % 4));  // numbers
+  }
+  return sizes;
+}();
+
+/// Returns the row's size if no cell is at this offset.
+[[gnu::noinline]] size_t end_of_item(BytesView row, size_t at) {
+  codec::ItemReader reader{row, at};
+  return !reader.next().holds_items() && reader.ok() ? reader.at() : row.size();
+}
 
 /// False: rows hold no such item.
 [[gnu::always_inline]] inline bool add_item(VectorBuilder& values, const codec::Item& item) {
@@ -46,18 +64,21 @@ bool RowDecoder::add(BytesView key, BytesView row) {
   codec::ItemReader reader{row};
   const codec::Item header = reader.next();
   if (header.type != ItemType::array || header.number == 0) return false;
-  codec::Item item;
-  uint64_t taken = 0;  // items, of which the first is the table's version
+  size_t at = reader.at();
+  uint64_t passed = 0;  // items, of which the first is the table's version
   for (Column& column : columns_) {
     const uint64_t place = uint64_t{column.source.column.cell} + 1;
     if (place >= header.number) {
       if (!add_default(column)) return false;
       continue;
     }
-    for (; taken <= place; ++taken) {
-      item = reader.next();
-      if (!reader.ok() || item.holds_items()) return false;
+    for (; passed < place && at < row.size(); ++passed) {
+      const uint8_t size = item_sizes[static_cast<uint8_t>(row[at])];
+      at = size != 0 ? at + size : end_of_item(row, at);
     }
+    codec::ItemReader cell{row, at};
+    const codec::Item item = cell.next();
+    if (!cell.ok()) return false;
     const bool is_in_key = item.type == ItemType::nil && column.source.column.part;
     if (!(is_in_key ? add_key_part(column, key) : add_item(column.values, item))) return false;
   }

@@ -7,6 +7,17 @@
 
 namespace ddb::batch {
 
+namespace {
+
+std::vector<ColumnSource> sources_of(const ScanProgram& scan, std::span<const codec::SelectColumn> columns) {
+  std::vector<ColumnSource> all;
+  for (const codec::SelectColumn& column : columns)
+    all.push_back({column, column.part ? scan.key[*column.part] : codec::SelectKeyPart{}});
+  return all;
+}
+
+}  // namespace
+
 Result<ScanAnswer> ScanAnswer::open(BytesView select) {
   auto runner = ScanRunner::open(select);
   if (!runner) return fail(Code::usage, runner.error().message);
@@ -17,12 +28,10 @@ ScanAnswer::ScanAnswer(ScanRunner runner) : runner_{std::make_unique<ScanRunner>
 ScanAnswer::ScanAnswer(ScanAnswer&&) noexcept = default;
 ScanAnswer::~ScanAnswer() = default;
 
-std::vector<ColumnSource> ScanAnswer::sources() const {
-  const ScanProgram& scan = runner_->program();
-  std::vector<ColumnSource> all;
-  for (const codec::SelectColumn& column : scan.columns)
-    all.push_back({column, column.part ? scan.key[*column.part] : codec::SelectKeyPart{}});
-  return all;
+std::vector<ColumnSource> ScanAnswer::sources() const { return sources_of(runner_->program(), runner_->program().columns); }
+
+std::vector<ColumnSource> ScanAnswer::spare_sources() const {
+  return sources_of(runner_->program(), runner_->program().spare_columns);
 }
 
 /// Any step may read the widest column.

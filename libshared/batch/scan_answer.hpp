@@ -27,6 +27,8 @@ class ScanAnswer {
 
   /// The columns that add() needs.
   std::vector<ColumnSource> sources() const;
+  /// ScanProgram::spare_columns.
+  std::vector<ColumnSource> spare_sources() const;
   /// Estimates what the program costs for these rows, in simple operations on one value.
   uint64_t cost(const Chunk& chunk, size_t rows) const;
 

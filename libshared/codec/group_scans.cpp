@@ -107,7 +107,8 @@ class BucketMerge {
     const auto first = scan_bucket(stored_bucket(span, 0));
     if (!first) return std::unexpected(first.error());
     page_.rest = logical_rest(span, request_.reverse, *first);
-    if (!page_.rows.empty() && page_.rows.back().value.empty()) return {};  // a program has declined, so nothing bounds the others
+    if (!page_.rows.empty() && page_.rows.back().value.empty())
+      return {};  // a program has declined, so nothing bounds the others
     const auto rests = read_buckets(env::covered(span, request_.reverse, page_.rest), 1);
     if (!rests) return std::unexpected(rests.error());
     for (const auto& stored : *rests) {

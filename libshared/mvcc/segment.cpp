@@ -5,6 +5,7 @@
 #include <numeric>
 #include <utility>
 
+#include "base/append.hpp"
 #include "base/assert.hpp"
 
 namespace ddb::mvcc {
@@ -41,7 +42,7 @@ bool has_values_at(const batch::Vector& column, const batch::Rows& places, const
 }  // namespace
 
 void KeyList::add(BytesView key) {
-  bytes_.append(key);
+  append_with(bytes_, key.size(), [&](char* at) { return copy_to(at, key); });
   offsets_.push_back(static_cast<uint32_t>(bytes_.size()));
 }
 

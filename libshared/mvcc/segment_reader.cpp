@@ -1,9 +1,9 @@
 #include "mvcc/segment_reader.hpp"
 
 #include <algorithm>
-#include <cstring>
 #include <utility>
 
+#include "base/append.hpp"
 #include "base/rule.hpp"
 #include "batch/evaluator.hpp"
 #include "codec/group_key.hpp"
@@ -17,7 +17,7 @@ constexpr size_t bytes_per_work = 512;
 
 Timestamp commit_time(const Tentative& entry) { return entry.state == Tentative::State::committed ? entry.ts : Segment::dirty; }
 
-std::unexpected<Error> damaged_stored_key(BytesView key) {
+[[gnu::noinline]] std::unexpected<Error> damaged_stored_key(BytesView key) {
   return fail(Code::bad_data, "stored key " + to_hex(key) + " is damaged");
 }
 
@@ -32,8 +32,15 @@ Result<Segment> SegmentReader::read(env::KeySpan span, std::vector<batch::Column
   use_decoder(sources);
   const auto keys = std::make_shared<KeyList>();
   Segment segment{.span = std::move(span), .keys = keys, .sources = std::move(sources)};
-  const uint64_t member = segment.span.member;
   cursor_ = state_.cursor(env::Table::data, segment.span.end);
+  if (auto done = read_keys(segment, *keys, work_max); !done) return std::unexpected(std::move(done.error()));
+  keys->shrink_to_fit();
+  segment.chunk = decoder_->finish();
+  return segment;
+}
+
+[[gnu::flatten]] Result<void> SegmentReader::read_keys(Segment& segment, KeyList& live, uint32_t work_max) {
+  const uint64_t member = segment.span.member;
   for (moved(cursor_->seek(segment.span.start)); !stored_.empty();) {
     const auto found = split_version_key(stored_);
     if (!found) return damaged_stored_key(stored_);
@@ -42,23 +49,22 @@ Result<Segment> SegmentReader::read(env::KeySpan span, std::vector<batch::Column
       break;
     }
     if (key_.size() != found->encoded.size()) key_.resize(found->encoded.size());
-    std::memcpy(key_.data(), found->encoded.data(), key_.size());  // faster than an assignment
+    copy_to(key_.data(), found->encoded);  // faster than an assignment
     if ((member != 0 || decoder_->reads_keys()) && !decode_key_into(user_key_, key_)) return damaged_stored_key(key_);
     ++segment.work;
     if (member != 0 && !codec::is_of_member(user_key_, member)) {
       skip_to(encode_key(codec::skip_up_to_member(user_key_, member)));
       continue;
     }
-    const auto since = read_key(*keys, segment.work);
+    const auto since = read_key(live, segment.work);
     if (!since) return std::unexpected(since.error());
     if (*since == Segment::dirty) segment.changes.push_back({key_, *since});
     else segment.since = std::max(segment.since, *since);
-    if (is_at_key()) skip_to(version_key(key_, Timestamp{}));
+    if (!is_at_key()) continue;
+    skip_to(version_key(key_, Timestamp{}));
     if (is_at_key()) return damaged_stored_key(stored_);  // no version has the timestamp zero
   }
-  keys->shrink_to_fit();
-  segment.chunk = decoder_->finish();
-  return segment;
+  return {};
 }
 
 bool SegmentReader::is_stale(const Segment::Change& change) const {

@@ -29,6 +29,7 @@ class SegmentReader {
 
  private:
   void use_decoder(const std::vector<batch::ColumnSource>& sources);
+  Result<void> read_keys(Segment& segment, KeyList& live, uint32_t work_max);
   Result<Timestamp> read_key(KeyList& live, uint32_t& work);
   Timestamp visible_from(BytesView value) const;
   void moved(bool is_valid) { stored_ = is_valid ? cursor_->key() : BytesView{}; }

@@ -15,6 +15,9 @@ namespace {
 /// Cached keys cost far less than this share. But validation (P4) may have to walk over all keys of a page in one step.
 constexpr uint32_t cached_keys_per_work = 8;
 constexpr uint32_t work_per_seek = 8;
+constexpr uint32_t columns_per_work = 4;
+/// Numbers, moments and texts that repeat take less for each row.
+constexpr size_t narrow_bytes_max = 16;
 
 size_t position_of(const std::vector<batch::ColumnSource>& sources, const batch::ColumnSource& source) {
   const auto is_same = [&](const batch::ColumnSource& other) {
@@ -114,12 +117,29 @@ void SegmentScan::fold_changes(Segment& segment) const {
 
 /// A patched segment has exactly the rows that this read finds, unless the disk has lost some.
 bool SegmentScan::add_columns(Segment& segment, std::vector<batch::ColumnSource> sources) {
+  // The walk costs more than several columns do, and a table that has had two different reports is likely to get a third.
+  if (const ColumnCache& cache = columns_.cache(); cache.bytes() < cache.options().bytes_max / 2) {
+    for (const batch::ColumnSource& spare : narrow_spares(segment.span))
+      if (position_of(segment.sources, spare) == segment.sources.size()) sources.push_back(spare);
+  }
   const auto more = reader_.read(segment.span, std::move(sources), 2 * segment_work_);
-  if (more) work_ += more->work;
+  if (more) work_ += more->work * (1 + static_cast<uint32_t>(more->sources.size()) / columns_per_work);
   if (!more || more->span != segment.span || more->chunk.size != segment.chunk.size) return false;
   segment.sources.insert(segment.sources.end(), more->sources.begin(), more->sources.end());
   segment.chunk.columns.insert(segment.chunk.columns.end(), more->chunk.columns.begin(), more->chunk.columns.end());
   return true;
+}
+
+/// Judges by the first rows of the span, once for each page.
+const std::vector<batch::ColumnSource>& SegmentScan::narrow_spares(const env::KeySpan& span) {
+  if (narrow_spares_) return *narrow_spares_;
+  narrow_spares_.emplace();
+  const auto sample = reader_.read(span, request_.spare_sources, segment_work_ / 8);
+  for (size_t i = 0; sample && i < sample->sources.size(); ++i) {
+    const batch::Vector& column = sample->chunk.columns[i];
+    if (column.memory_bytes() < sizeof column + narrow_bytes_max * column.size) narrow_spares_->push_back(sample->sources[i]);
+  }
+  return *narrow_spares_;
 }
 
 bool SegmentScan::finish() {

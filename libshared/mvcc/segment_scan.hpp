@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "base/result.hpp"
@@ -18,6 +19,7 @@ class SegmentScan {
     env::KeySpan span;  // of user keys, with an end
     Timestamp read_ts;
     std::vector<batch::ColumnSource> sources;
+    std::vector<batch::ColumnSource> spare_sources;  // other columns, which may be cached along
   };
   struct Piece {
     batch::Chunk chunk;  // a column for each source
@@ -43,6 +45,7 @@ class SegmentScan {
   SegmentPtr update(SegmentPtr cached);
   void fold_changes(Segment& segment) const;
   bool add_columns(Segment& segment, std::vector<batch::ColumnSource> sources);
+  const std::vector<batch::ColumnSource>& narrow_spares(const env::KeySpan& span);
 
   env::State& state_;
   RangeColumns& columns_;
@@ -52,6 +55,7 @@ class SegmentScan {
   env::KeySpan rest_;  // of encoded keys
   uint32_t work_ = 0;  // for the next piece
   std::vector<std::shared_ptr<Segment>> offers_;
+  std::optional<std::vector<batch::ColumnSource>> narrow_spares_;
 };
 
 }  // namespace ddb::mvcc

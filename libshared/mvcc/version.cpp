@@ -40,7 +40,7 @@ uint32_t checksum(BytesView stored_key, BytesView payload) {
   return codec::crc32c(payload, codec::crc32c(stored_key));
 }
 
-std::unexpected<Error> damaged_row(BytesView stored_key) {
+[[gnu::noinline]] std::unexpected<Error> damaged_row(BytesView stored_key) {
   const auto parts = split_version_key(stored_key);
   const auto user_key = parts ? decode_key(parts->encoded) : Result<Bytes>{Bytes{stored_key}};
   const Bytes named = user_key ? *user_key : Bytes{stored_key};
@@ -95,7 +95,7 @@ void encode_version_into(Bytes& out, BytesView stored_key, const Version& versio
 }
 
 /// In place: a scan would wait longer for a copy of the result than for the checksum.
-Result<Version> decode_version(BytesView stored_key, BytesView value) {
+[[gnu::flatten]] Result<Version> decode_version(BytesView stored_key, BytesView value) {
   Result<Version> version{std::in_place, Timestamp{}};
   if (!read_version(stored_key, value, *version)) version = damaged_row(stored_key);
   return version;

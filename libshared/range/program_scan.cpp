@@ -22,7 +22,8 @@ Result<ProgramPage> scan_by_program(env::State& state, const mvcc::Tentatives& t
     return fail(Code::usage, "a program needs an ascending scan with an end");
   auto answer = batch::ScanAnswer::open(request.select);
   if (!answer) return std::unexpected(std::move(answer.error()));
-  mvcc::SegmentScan scan{state, tentatives, columns, {*request.scan, request.read_ts, answer->sources()}};
+  mvcc::SegmentScan scan{
+      state, tentatives, columns, {*request.scan, request.read_ts, answer->sources(), answer->spare_sources()}};
   mvcc::Page page;
   for (uint64_t work = 0; !scan.is_done() && !answer->has_declined();) {
     auto key = mvcc::decode_key(scan.position());

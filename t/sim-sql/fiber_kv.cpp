@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <map>
 
-#include "codec/grouped_txn.hpp"
 #include "batch/scan_program.hpp"
+#include "codec/grouped_txn.hpp"
 #include "codec/selector.hpp"
 
 namespace sim {
@@ -88,7 +88,8 @@ class FiberKv::Txn : public ddb::env::KvTxn {
   ddb::Result<ddb::env::ScanPage> scan(const ddb::env::ScanRequest& request) override {
     using Answer = ddb::Result<std::vector<ddb::env::KeyValue>>;
     const ddb::Bytes program = ddb::batch::is_scan_program(request.select) ? request.select : ddb::Bytes{};
-    auto rows = kv_.fibers_.await<Answer>([&](const std::function<void(Answer)>& done) { client_->scan(request.span, done, program); });
+    auto rows =
+        kv_.fibers_.await<Answer>([&](const std::function<void(Answer)>& done) { client_->scan(request.span, done, program); });
     if (!rows) return std::unexpected(the_program_ends());
     if (!*rows) return std::unexpected(rows->error());
     ddb::env::ScanPage page;

@@ -29,7 +29,7 @@ struct ColumnGroup : DataGroup {
   }
 
   static Bytes key_of(uint64_t number) { return "k" + std::to_string(10'000 + number); }
-  env::Write change(uint64_t number) { return put(key_of(number), test::random_cells(random)); }
+  env::Write change(uint64_t number) { return put(key_of(number), ddb::test::random_cells(random)); }
   mvcc::ColumnCache& cache() { return *options.columns; }
 
   proto::ReadRequest request_at(Timestamp at) const {
@@ -38,7 +38,7 @@ struct ColumnGroup : DataGroup {
             .scan = span,
             .rows_max = 10'000,
             .bytes_max = 1 << 20,
-            .select = test::select_columns(columns)};
+            .select = ddb::test::select_columns(columns)};
   }
   /// Compares the program's answer with the rows. Returns what the scan has added to the cache's counts.
   mvcc::ColumnCache::Counts compare(Timestamp at = {}) {
@@ -52,7 +52,7 @@ struct ColumnGroup : DataGroup {
       pages.insert(pages.end(), reply.rows.begin(), reply.rows.end());
       request.scan = reply.rest;
     }
-    REQUIRE((test::values_of_pages(pages) == test::values_of_rows(ask<proto::ReadReply>(plain).rows, columns)));
+    REQUIRE((ddb::test::values_of_pages(pages) == ddb::test::values_of_rows(ask<proto::ReadReply>(plain).rows, columns)));
     host().replies.clear();
     return cache().counts();
   }
@@ -72,7 +72,8 @@ struct ColumnGroup : DataGroup {
   }
   /// Changes a row as a snapshot or another range would.
   void write_unseen(uint64_t number) {
-    const Bytes key = mvcc::version_key(mvcc::encode_key(key_of(number)), next_timestamp()), row = test::random_cells(random);
+    const Bytes key = mvcc::version_key(mvcc::encode_key(key_of(number)), next_timestamp()),
+                row = ddb::test::random_cells(random);
     env::WriteBatch out;
     out.put(env::Table::data, key, mvcc::encode_version(key, {.ts = {}, .record = {}, .row = row}));
     host().rows.apply(out);
@@ -162,7 +163,7 @@ TEST_CASE_FIXTURE(ColumnGroup, "CC4: rows that change outside of the replica's l
 TEST_CASE_FIXTURE(ColumnGroup, "CC5: an attempt that waits for the disk caches nothing") {
   SUBCASE("a new segment") {}
   SUBCASE("a patch") { compare(), commit_now({change(2)}); }
-  test::ColdState cold{host().rows, [] { return true; }, [](auto) {}};
+  ddb::test::ColdState cold{host().rows, [] { return true; }, [](auto) {}};
   cold.cool();
   host().cold = &cold;
   const uint64_t waiting = send(request_at(next_timestamp()));
@@ -213,7 +214,7 @@ TEST_CASE_FIXTURE(ColumnGroup, "CC7: any columns, spans and times equal the rows
     host().allowed.threshold = times.front();
     machine().tick();
     settle();
-    columns = test::random_columns(random);
+    columns = ddb::test::random_columns(random);
     span = round % 2 == 0 ? env::KeySpan{"k", "l"} : env::KeySpan{key_of(random.below(700)), key_of(700 + random.below(700))};
     hits += compare(round % 3 == 0 ? times[random.below(times.size())] : times.back()).cached_rows;
   }
@@ -228,6 +229,19 @@ TEST_CASE_FIXTURE(ColumnGroup, "CC8: a page ends after bounded work, and goes fu
   auto request = request_at(next_timestamp());
   request.bytes_max = 1;
   CHECK(ask<proto::ReadReply>(request).rest.value().start == key_of(128));
+}
+
+TEST_CASE_FIXTURE(ColumnGroup, "column cache: only the second walk over the rows also decodes spare columns") {
+  const auto decoded_for = [&](uint32_t cell) {
+    columns = {{cell, {}, {}}};
+    return compare().decoded_rows;
+  };
+  CHECK(decoded_for(1) == row_count);
+  SUBCASE("after the first") { CHECK(decoded_for(0) == row_count); }
+  SUBCASE("after the second") {
+    CHECK(decoded_for(2) == row_count);
+    CHECK(decoded_for(0) == 0);
+  }
 }
 
 TEST_CASE("column cache: other replicas get parts of a scan only if it does not fit (X6)") {
@@ -253,7 +267,7 @@ TEST_CASE_FIXTURE(ColumnGroup, "column cache: scans wait for locks, raise floors
   settle();
   CHECK_FALSE(answered(waiting));
   decide(attempt, attempt.c0);
-  CHECK(test::values_of_pages(answer<proto::ReadReply>(waiting).rows).size() == row_count + 2);
+  CHECK(ddb::test::values_of_pages(answer<proto::ReadReply>(waiting).rows).size() == row_count + 2);
 
   apply(range::ThresholdCommand{next_timestamp()});
   CHECK(ask<Error>(request_at(read)).code == Code::too_old);
@@ -264,7 +278,7 @@ TEST_CASE_FIXTURE(ColumnGroup, "column cache: the tables of a group have segment
     Bytes key = codec::logical_prefix({.group = 5, .table = table, .index = table + 10});
     codec::append_key_part(key, number / 10);
     codec::append_key_part(key, number);
-    return put(codec::stored_key(key), test::random_cells(random));
+    return put(codec::stored_key(key), ddb::test::random_cells(random));
   };
   const auto compare_table = [&](uint64_t table) {
     span = {codec::group_prefix(5), prefix_end(codec::group_prefix(5)), table + 10};

@@ -12,7 +12,7 @@ namespace ddb::test {
 
 /// The `select` that returns these columns of every row.
 inline Bytes select_columns(const std::vector<codec::SelectColumn>& columns) {
-  batch::ScanProgram scan{.columns = columns};
+  batch::ScanProgram scan{.columns = columns, .spare_columns = {{0, {}, {}}}};
   for (uint32_t i = 0; i < columns.size(); ++i) scan.projection.push_back(scan.program.column(i));
   return batch::encode_scan_program(scan);
 }
