@@ -2,6 +2,7 @@
 # Reports run in batches: what the nodes send, and what sessions see of it.
 test_seconds=900
 . t/lib/tap.sh
+. "$top/t/lib/sqlite3.sh"
 . "$top/t/lib/cluster.sh"
 . "$top/t/lib/pg.sh"
 unset DDB_TEST_BATCHES
@@ -83,6 +84,11 @@ test_expect_success 'cursors, new tables, temporary tables and reads of the past
 	(export PGOPTIONS="-c ddb.as_of_system_time=-1s" && sends 70 "$by_clerk")
 '
 
+test_expect_success 'a cursor without groups still computes only the rows that are fetched' '
+	answer "SET ddb.batches = force; BEGIN; DECLARE c CURSOR FOR SELECT 9000 / (9000 - id) FROM sale WHERE shop = 0 ORDER BY id;
+		FETCH 1 FROM c" | grep -x 1
+'
+
 test_expect_success 'read committed sees a commit between two reports, and repeatable read does not' '
 	for case in "READ COMMITTED:2" "REPEATABLE READ:1"; do
 		counts queries sql -At -c "BEGIN ISOLATION LEVEL ${case%:*}" -c "SELECT sum(price) FROM sale" \
@@ -105,6 +111,25 @@ test_expect_success 'tables in a group, and spread ones' '
 	for from in line "line WHERE shop = 3 AND id > 99" "line WHERE shop BETWEEN 3 AND 5" event "event WHERE id BETWEEN 20 AND 300"; do
 		(export PGOPTIONS="-c ddb.batches=force" && sends 32 "SELECT count(*), sum(id * n) FROM $from") || return 1
 	done
+'
+
+cat >program.py <<'EOF'
+import sqlite3
+db = sqlite3.connect("app.db", isolation_level=None)
+db.executescript("CREATE TABLE word (w TEXT); INSERT INTO word VALUES ('a'), ('bcd'); PRAGMA batches = force")
+query = "SELECT max(length(w)) FROM word"
+assert db.execute(query).fetchall() == [(3,)]
+db.create_function("length", 1, lambda text: 2 * len(text), deterministic=True)
+assert db.execute(query).fetchall() == [(6,)]
+assert any(row[3] == "BATCHES" for row in db.execute("EXPLAIN QUERY PLAN " + query))
+db.set_authorizer(lambda action, table, column, *_: sqlite3.SQLITE_DENY if column == "w" else sqlite3.SQLITE_OK)
+try:
+    db.execute(query)
+except sqlite3.DatabaseError as error:
+    print(error)
+EOF
+test_expect_success 'a program for SQLite gets them, and keeps its own functions and authorizer' '
+	sqlite3 app.db VACUUM && ddb-sqlite adopt app.db && ddb-sqlite run -- /usr/bin/python3 program.py | grep prohibited
 '
 
 test_expect_success 'a directory' '

@@ -45,10 +45,11 @@ void add_scanned_tables(const report::Operator& from, std::vector<const Table*>&
 
 }  // namespace
 
-SqlResult<std::optional<BoundPlan>> BatchRunner::run() {
+SqlResult<std::optional<BoundPlan>> BatchRunner::run(bool is_cursor) {
   if (!is_candidate()) return std::nullopt;
   const auto prepared = choose();
-  auto remainder = prepared != nullptr ? run_chosen(prepared) : std::nullopt;
+  const bool runs = prepared != nullptr && !(is_cursor && std::ranges::any_of(prepared->planned().steps, &report::Step::streams));
+  auto remainder = runs ? run_chosen(prepared) : std::nullopt;
   // SQLite forgets an interrupt that came during a wait.
   if (auto goes_on = progress_.check_interrupt(); !goes_on) return std::unexpected(goes_on.error());
   return remainder;
@@ -168,7 +169,7 @@ SqlResult<std::optional<BoundPlan>> BatchRunner::run_chosen(const std::shared_pt
   if (!remainder && (is_of_transaction(remainder.error()) || txn_.is_lost() || settings_.lock_limits.interrupted))
     return errors_.of_store(remainder.error());
   if (BatchCounts* const counts = catalog_.batch_counts()) ++(remainder ? counts->finished : counts->declined);
-  if (!remainder) {
+  if (!remainder) {  // RN2
     // The message of an SQL error may show a value from a row that a policy hides.
     const Error& error = remainder.error();
     const std::string why = error.code == Code::refused ? error.message : "error " + to_sql_error(error).sqlstate;

@@ -30,7 +30,8 @@ class BatchRunner : private ExecutionContext {
       : ExecutionContext{context}, bound_{bound}, plan_{*bound.plan}, locks_{locks} {}
 
   /// Runs the steps, and returns the query over their rows. Its plan keeps these. nullopt: the query is to run by rows.
-  SqlResult<std::optional<BoundPlan>> run();
+  /// `is_cursor`: the client may fetch only the first rows.
+  SqlResult<std::optional<BoundPlan>> run(bool is_cursor = false);
   /// Notes what run() would do, or why it would do nothing; a short query gets no note. True: it would run batches.
   bool explain(RouteLog& log);
 

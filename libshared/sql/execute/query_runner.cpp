@@ -100,7 +100,7 @@ SqlResult<Outcome> QueryRunner::run_plain(const BoundPlan& bound, env::LockMode 
   if (plan.variants == nullptr) return run_by_rows(bound, locks, sink);
   const uint64_t& examined = settings_.lock_limits.counts.rows_examined;
   const uint64_t before = examined;
-  const auto remainder = BatchRunner{*this, bound, locks}.run();
+  const auto remainder = BatchRunner{*this, bound, locks}.run(may_suspend());
   if (!remainder) return std::unexpected(remainder.error());
   auto outcome = run_by_rows(*remainder ? **remainder : bound, locks, sink);
   if (outcome && !is_suspended()) plan.examined_max = std::max(plan.examined_max.value_or(0), examined - before);

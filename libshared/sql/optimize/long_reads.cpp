@@ -24,18 +24,12 @@ double rows_by_best_key(const Estimator& estimator, const Relation& relation) {
   return least;
 }
 
-bool stops_at_limit(const Resolver& resolver, const Block& block, const Estimate& estimate) {
-  if (block.limit.empty() || block.order.empty()) return !block.limit.empty();
-  const auto column = resolver.sorted_column(block, block.order.front().expression);
-  return column && leads_key(column->table(), column->id, estimate.of(column->source).fixed);
-}
-
 bool has_long_read(Rewrite& rewrite, const Block& block) {
   constexpr double lookup_rows_max = 100;
   const Estimate& estimate = rewrite.estimator.of(block);
   if (estimate.relations.empty()) return false;
   const bool groups = block.distinct || rewrite.resolver.aggregates(block);
-  if (!groups && stops_at_limit(rewrite.resolver, block, estimate)) return false;
+  if (!block.limit.empty() && streams_rows(rewrite, block)) return false;
   const Relation& first = estimate.relations.front();
   if (!groups && estimate.relations.size() == 1 && block.where.empty() && block.limit.empty() && first.share() == 1) return false;
   if (!estimate.sampled) return groups || !first.shares.contains(first.source->table->key_columns().front().column);
@@ -55,6 +49,13 @@ bool may_have_long_reads(Rewrite& rewrite) {
   return std::ranges::any_of(rewrite.blocks.all(), [&](const Block& block) {
     return (block.reader == nullptr || !rewrite.resolver.is_mergeable(block)) && has_long_read(rewrite, block);
   });
+}
+
+bool streams_rows(Rewrite& rewrite, const Block& block) {
+  if (block.distinct || rewrite.resolver.aggregates(block)) return false;
+  if (block.order.empty()) return true;
+  const auto column = rewrite.resolver.sorted_column(block, block.order.front().expression);
+  return column && leads_key(column->table(), column->id, rewrite.estimator.of(block).of(column->source).fixed);
 }
 
 }  // namespace ddb::sql::optimize

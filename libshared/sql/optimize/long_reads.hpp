@@ -14,4 +14,7 @@ constexpr uint64_t long_read_rows = 2000;
 /// counts as large.
 bool may_have_long_reads(Rewrite& rewrite);
 
+/// True if SQLite can return the block's first rows before it has read the others.
+bool streams_rows(Rewrite& rewrite, const Block& block);
+
 }  // namespace ddb::sql::optimize

@@ -88,6 +88,8 @@ struct JoinLayout {
 };
 
 Result<void> append_as_rows(const batch::Chunk& chunk, FragmentOutput& output) {
+  constexpr uint64_t output_bytes_max = uint64_t{1} << 30;  // SQLite may need no temporary file for these rows
+  if (output.parts().front().bytes > output_bytes_max) return batch::decline("they return too many rows");
   std::vector<batch::TextBuffer> texts(chunk.columns.size());
   std::vector<ValueView> cells(std::max<size_t>(chunk.columns.size(), 1));
   std::vector<env::KeyValue> rows;

@@ -14,6 +14,7 @@ namespace ddb::sql::report {
 
 namespace {
 
+constexpr size_t spare_columns_max = 24;  // including the wanted ones
 constexpr uint32_t scan_rows_max = 1 << 16;
 constexpr uint32_t scan_bytes_max = 1 << 20;
 constexpr uint32_t scan_group_bytes_max = 8 << 20;  // of a hash table, whose pages are much smaller
@@ -51,6 +52,10 @@ TableScan::TableScan(const Scan& scan, ScalarRuntime& scalars, const std::map<ui
     program_.columns.push_back(rows.selection().columns[place]);
     layout_.push_back(read.id);
   }
+  const auto wanted = std::ssize(rows.selection().columns);
+  for (const Column& column : table.columns)
+    if (column.generated == Generated::no && rows.selection().columns.size() < spare_columns_max) rows.column(column.id);
+  program_.spare_columns.assign(rows.selection().columns.begin() + wanted, rows.selection().columns.end());
 }
 
 Result<void> TableScan::run(Reader& reader, RouteLog* log, const ChunkSink& sink) {
