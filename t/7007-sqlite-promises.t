@@ -33,7 +33,7 @@ test_expect_success 'seeded calls of the C interface end as on a file' '
 test_expect_success 'opening and a query take few messages' '
 	sqlite3 counted.db "CREATE TABLE large (id INTEGER PRIMARY KEY, n UNIQUE); INSERT INTO large SELECT value, value FROM generate_series(1, 1500)" &&
 	ddb-sqlite adopt counted.db && ddb-oracle get --prefix database/ | grep -aq /statistics/ &&
-	ddb-sqlite run -- $python "$top/t/sqlite/messages.py" counted.db
+	DDB_TEST_BATCHES=auto ddb-sqlite run -- $python "$top/t/sqlite/messages.py" counted.db
 '
 
 test_expect_success 'rows stream as from a file' '
