@@ -28,7 +28,7 @@ test_expect_success 'a policy follows a role that is renamed from another databa
 
 test_expect_success 'a rollback undoes settings and the owner of a database' '
 	answer "BEGIN; CREATE ROLE late LOGIN; ALTER ROLE late SET lock_timeout = 7; ALTER DATABASE shop OWNER TO guest; ROLLBACK" &&
-	answer "DROP ROLE guest; CREATE ROLE late LOGIN" && test "$(ask shop late "SHOW lock_timeout")" = 0 &&
+	answer "SET ddb.strict = on; DROP ROLE guest; CREATE ROLE late LOGIN" && test "$(ask shop late "SHOW lock_timeout")" = 0 &&
 	answer "ALTER ROLE late SET lock_timeout = 7; ALTER ROLE late RENAME TO later; ALTER DATABASE shop OWNER TO later" &&
 	test "$(ask shop later "SHOW lock_timeout")" = 7ms &&
 	test_expect_code 1 answer "SET ddb.strict = on; DROP ROLE later" 2>err && grep "owner of the database" err
