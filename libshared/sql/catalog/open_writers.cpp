@@ -81,6 +81,8 @@ void OpenWriters::add(Ticket& ticket, uint32_t session, uint64_t table, bool sta
     if (is_new) {
       const uint64_t number = ++last_number_;
       ticket = Ticket{&open_.emplace_hint(open_.end(), number, Writer{number, session})->second, Remove{this}};
+      constexpr size_t usual_tables = 4;
+      ticket->tables.reserve(usual_tables);
     }
     if (std::ranges::count(ticket->tables, table) == 0) ticket->tables.push_back(table);
   }

@@ -305,7 +305,12 @@ Result<void> RowWriter::update(const RowView& before, const StoredRow& stored, c
   if (!old_key) return std::unexpected(old_key.error());
   auto old_entries = impl_->entries(before, *old_key, all);
   if (!old_entries) return std::unexpected(old_entries.error());
-  const auto new_key = row_key(impl_->table, after);
+  const auto stays = [&](const KeyColumn& part) {
+    const ValueView value = column_value(impl_->table, before, part.column);
+    return !std::holds_alternative<double>(value) && value == column_value(impl_->table, after, part.column);  // 0.0 equals -0.0
+  };
+  const bool keeps_key = before.rowid == after.rowid && std::ranges::all_of(impl_->table.key_columns(), stays);
+  const auto new_key = keeps_key ? old_key : row_key(impl_->table, after);
   if (!new_key) return std::unexpected(new_key.error());
   auto new_entries = impl_->entries(after, *new_key, all);
   if (!new_entries) return std::unexpected(new_entries.error());

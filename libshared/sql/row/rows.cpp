@@ -109,7 +109,7 @@ Bytes row_prefix(const Table& table) {
   return prefix;
 }
 
-Result<Bytes> row_key(const Table& table, const RowView& row) {
+[[gnu::flatten]] Result<Bytes> row_key(const Table& table, const RowView& row) {
   Bytes key = row_prefix(table);
   bool has_null = false;
   for (const KeyColumn& column : table.key_columns()) {
@@ -138,7 +138,7 @@ Bytes row_value(const Table& table, const RowView& row, BytesView previous) {
     if (key.column == table.rowid_alias || key_yields(cells[key.column], key, affinity_of(table, key)))
       cells[key.column] = {};
   }
-  codec::RowReader older;
+  thread_local codec::RowReader older;  // for its memory
   const bool replaces = !previous.empty() && older.open(previous);
   for (const HiddenColumn& column : table.hidden) {
     const bool has_cell = replaces && column.id < older.cells();
@@ -153,7 +153,7 @@ Bytes row_value(const Table& table, const RowView& row, BytesView previous) {
 Result<Row> decode_stored(const Table& table, BytesView key, BytesView value, uint32_t* cells) {
   Row row;
   row.values.resize(table.columns.size());
-  codec::RowReader reader;
+  thread_local codec::RowReader reader;  // for its memory
   if (!reader.open(value)) return damaged(table);
   if (cells != nullptr) *cells = reader.cells();
   for (size_t i = 0; i < table.columns.size(); ++i) {

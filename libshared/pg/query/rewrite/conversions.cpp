@@ -172,6 +172,11 @@ Value convert(const Rewriter& rewriter, Value value, uint32_t type) {
     return value.kind.collation.clear(), value;
   }
   if (from == dynamic || from == oid::unknown) return of_string(rewriter, value, type);
+  const bool is_now = value.op == Op::call && (value.name == "now" || value.name == "pg_current_timestamp");
+  if (is_now && type == oid::timestamp && !rewriter.context.is_stored() && !rewriter.context.view) {
+    value.name = "pg_localtimestamp";  // which need not parse the moment again
+    return retyped(std::move(value), type);
+  }
   if (is_string(type)) return converted_to_string(std::move(value), type);
   if (is_string(from)) {
     const bool lacks_zone = type == oid::date || type == oid::time || type == oid::timestamp;
