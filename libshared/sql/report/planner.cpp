@@ -58,6 +58,12 @@ class StatementPlanner {
       if (planning_.names.is_aggregate(*call) && aggregates_outer_rows(*call))
         return "a subquery aggregates an outer query's rows";
     }
+    // IN ((SELECT ...)) looks like a list of one value, but SQLite 3.45 takes all rows.
+    for (const SyntaxNode* const test : find_nodes(*root, NodeKind::in)) {
+      const SyntaxNode& list = *test->children.back();
+      if (list.is(NodeKind::row) && list.children.size() == 1 && list[0].unwrapped().is(NodeKind::subquery))
+        return "the subquery of IN has double parentheses";
+    }
     return nullptr;
   }
 
