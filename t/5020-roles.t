@@ -138,7 +138,7 @@ test_expect_success 'a role that owns something stays, and says what' '
 '
 
 test_expect_success 'what a dropped role has left in another database gains no rights, also in a copy' '
-	sql boss boss -c "CREATE DATABASE heir TEMPLATE own" && ddb-dump --database own >own.sql && ddb-route --database loaded own.sql &&
+	sql boss boss -c "CREATE DATABASE heir TEMPLATE own" -c "CREATE DATABASE loaded" && ddb-dump --database own >own.sql && ddb-route --database loaded own.sql &&
 	for database in own heir loaded; do
 		sql clerk c -c "\\c $database" -c "\\dt" &&
 		test_expect_code 1 sql clerk c -c "\\c $database" -c "TABLE peek" 2>err && grep -e denied -e "any more" err &&
