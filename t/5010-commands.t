@@ -1,6 +1,7 @@
 #!/bin/sh
 # Commands with a dot in texts, files and -c, and the output modes: word for word what sqlite3 prints, where it has the same.
 . t/lib/tap.sh
+unset DDB_TEST_BATCHES # without ORDER BY, rows must come in the order of the index that sqlite3 chooses
 . "$top/t/lib/cluster.sh"
 
 test_set_up 'a cluster and a SQLite file with the same tables' '

@@ -72,7 +72,7 @@ Result<SegmentScan::SegmentPtr> SegmentScan::read_until(BytesView end, bool may_
   env::KeySpan span{rest_.start, Bytes{std::min<BytesView>(end, rest_.end)}, rest_.member};
   auto read = reader_.read(std::move(span), request_.sources, segment_work_);
   if (!read) return std::unexpected(std::move(read.error()));
-  const auto segment = std::make_shared<Segment>(*std::move(read));
+  auto segment = std::make_shared<Segment>(*std::move(read));
   work_ += segment->work;
   columns_.cache().counts().decoded_rows += segment->chunk.size;
   // Short scans, and bounds that creep upwards, would also leave slivers.

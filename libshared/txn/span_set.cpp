@@ -28,6 +28,8 @@ env::KeySpan span_of(BytesView key) {
 void SpanSet::add(env::KeySpan span) {
   DDB_ASSERT(span.end.empty() || span.start < span.end);
   normal_ = spans_.empty();
+  constexpr size_t usual_spans = 4;
+  if (spans_.empty()) spans_.reserve(usual_spans);
   spans_.push_back(std::move(span));
   if (spans_.size() <= 2 * spans_max_) return;  // seldom: a scan of many pages adds neighbours
   normalize();
