@@ -70,7 +70,9 @@ test_expect_success 'EXPLAIN shows them or says why not, and the setting follows
 '
 
 test_expect_success 'they have the rights, policies and settings of each run' '
-	sends 20 "$by_clerk" "SET app.deputy = clerk5; SET ROLE clerk3;" &&
+	as_clerk="SET app.deputy = clerk5; SET ROLE clerk3;" && counts queries answer "$as_clerk $by_clerk" >got &&
+	answer "SET ddb.batches = off; $as_clerk $by_clerk" >wanted && test_cmp wanted got &&
+	shows "what a policy hides" "SET ddb.batches = force; $as_clerk EXPLAIN ROUTE ANALYZE $by_clerk" && ! grep "^batches|" route &&
 	answer "SET ROLE clerk3; SET app.deputy = clerk5; PREPARE p AS $by_clerk; EXECUTE p; SET app.deputy = clerk6; EXECUTE p" >got &&
 	test "$(cut -d "|" -f 1 got | xargs)" = "clerk3 clerk5 clerk3 clerk6" &&
 	! answer "SET ROLE clerk3; SELECT sum(price) FROM sale, shop" 2>err && grep "permission denied" err

@@ -157,6 +157,8 @@ std::shared_ptr<PreparedReport> BatchRunner::choose() {
 }
 
 SqlResult<std::optional<BoundPlan>> BatchRunner::run_chosen(const std::shared_ptr<PreparedReport>& prepared) {
+  // SE14: the counts of operators, and whether they decline, may depend on hidden rows.
+  if (log_ != nullptr && !plan_.secured.empty()) return note_reason("ANALYZE could reveal what a policy hides"), std::nullopt;
   if (const std::string* const why = mode_ == BatchMode::force ? nullptr : prepared->skip_run())
     return note_reason("an earlier run has declined: " + *why), std::nullopt;
   const std::string& sql = prepared->planned().remainder;
@@ -170,7 +172,6 @@ SqlResult<std::optional<BoundPlan>> BatchRunner::run_chosen(const std::shared_pt
     return errors_.of_store(remainder.error());
   if (BatchCounts* const counts = catalog_.batch_counts()) ++(remainder ? counts->finished : counts->declined);
   if (!remainder) {  // RN2
-    // The message of an SQL error may show a value from a row that a policy hides.
     const Error& error = remainder.error();
     const std::string why = error.code == Code::refused ? error.message : "error " + to_sql_error(error).sqlstate;
     prepared->note_decline(why);
