@@ -17,6 +17,7 @@
 
 #include "sql/execute/execution_context.hpp"
 #include "sql/optimize/estimator.hpp"
+#include "sql/optimize/rewrite.hpp"
 
 namespace ddb::sql {
 
