@@ -52,7 +52,8 @@ Rows sample_few_keys(const Chunk& keys, std::span<uint32_t> numbers) {
   for (const Vector& column : keys.columns) possible = std::min<uint64_t>(possible * possible_values(column), UINT32_MAX);
   if (possible > keys.size / 2) return {};
   for (const Vector& column : keys.columns) append_key_digits(column, numbers);
-  Rows samples(possible), is_sampled(possible);
+  Rows samples(possible);
+  Rows is_sampled(possible);
   size_t count = 0;
   for (uint32_t row = 0; row < numbers.size() && count < possible; ++row) {
     if (is_sampled[numbers[row]] != 0) continue;

@@ -18,6 +18,7 @@ cluster=$trash/cluster
 
 # Whether nobody listens, or lately did, on any of 100 ports from this one on.
 cluster_ports_free() {
+	[ ! -e "/sys/class/net/ddb$1" ] || return 1 # the network of a test that was killed
 	awk -v from="$1" '
 		BEGIN { for (i = 0; i < 16; i++) digit[substr("0123456789ABCDEF", i + 1, 1)] = i }
 		{

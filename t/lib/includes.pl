@@ -76,7 +76,7 @@ for my $file (keys %text) {
 		$code =~ /^(?:inline |static )*(?:constexpr|const) [^=({\n]*?\b(\w+)(?: =|[{(])/mg, $code =~ /^$type(\w+)\(/mg;
 	my @inner = ((map { /\w+/g } $code =~ /\benum [^{;]*\{([^}]*)\}/g),
 		$code =~ /\b(?:enum class|class|struct|enum|using|typename)(?:[.]{3})? (\w+)/g, $code =~ /\(\*(\w+)\)/g,
-		$code =~ /(?:[\w>*]|(?<!&)&)(?<!return)(?<!\bcase) [*&]?(\w+)(?=[,)>({;\]]|\[\] =| [=:] )/g, $code =~ /[\[,] ?[*&]?(\w+)(?=[,\]])/g);
+		$code =~ /(?:[\w>*]|(?<!&)&)(?<!return)(?<!\bcase) [*&]?(\w+)(?=[,)>({;\]]|\[\] =| [=:]\s)/g, $code =~ /[\[,] ?[*&]?(\w+)(?=[,\]]| = )/g);
 	$given{$_} = 1 for $file =~ /[.]hpp$/ ? @outer : ();
 	$declared{$_}{$file} = 1 for @outer, @inner;
 }
