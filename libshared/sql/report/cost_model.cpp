@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "codec/group_key.hpp"
 #include "sql/read/read_plan.hpp"
 
 namespace ddb::sql::report {
@@ -10,6 +11,7 @@ namespace ddb::sql::report {
 namespace {
 
 constexpr double batch_scan_cost = 200;
+constexpr double batch_bucket_cost = 500;  // a program takes a round trip for each bucket of a spread table
 constexpr double cached_row_cost = 0.015;
 constexpr double decoded_row_cost = 0.15;
 constexpr double cached_rows_max = 2e6;  // so many rows of a scan are presumed to be in the nodes' caches
@@ -58,6 +60,7 @@ void CostModel::add_scan(const Scan& scan, Leaf& leaf) {
   for (size_t i = 0; i < bounded; ++i) scanned *= leaf.constraints.shares.at(table.key_columns()[i].column);
   const double cached = std::min(scanned, cached_rows_max);
   batch_cost_ += batch_scan_cost + cached * cached_row_cost + (scanned - cached) * decoded_row_cost;
+  if (table.group && table.group->tenant == 0) batch_cost_ += codec::spread_buckets * batch_bucket_cost;
 }
 
 void CostModel::add_edge(const Scalar& from, const Scalar& to) {
