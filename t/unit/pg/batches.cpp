@@ -152,7 +152,8 @@ uint64_t compare_answers(const std::string& dialect, uint64_t seed, uint64_t que
     const std::string query = grammar.expand(is_exact ? "{exact}" : "{loose}");
     const std::string own_write = grammar.expand(i % 15 == 14 ? "BEGIN; {change}" : "");
     const auto answer = [&](const std::string& mode) {
-      run("{setting} = " + mode + "; " + own_write);
+      run("{setting} = " + mode);
+      run(own_write);
       const std::string said = ask(query);
       if (!own_write.empty()) run("ROLLBACK");
       return is_exact ? said : without_order(said);
