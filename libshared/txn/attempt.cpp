@@ -38,7 +38,7 @@ void Attempt::validate(std::vector<env::KeySpan> spans, Timestamp at, std::funct
       if (!self->over_) then(std::forward<decltype(with)>(with)...);
     };
   };
-  txn::validate(calls_, ranges_, {plan_.attempt, plan_.read_ts, at, std::move(spans), plan_.steps, plan_.there, plan_.cache, plan_.proofs},
+  txn::validate(calls_, ranges_, {plan_.attempt, plan_.read_ts, at, std::move(spans), plan_.steps, plan_.cache, plan_.proofs},
                 {.passed = unless_over(std::move(passed)),
                  .failed = unless_over([this](Error error) { fail(std::move(error)); }),
                  .met = unless_over([this](const proto::Locked& locked, std::function<void()> again) { meet(locked, std::move(again)); })});
@@ -83,6 +83,7 @@ void Attempt::decided(const proto::RangeReply& reply) {
 
 void Attempt::tidy_up(Timestamp commit_ts) {
   resolve_locks(commit_ts, [self = shared_from_this()](bool all) {
+    if (self->plan_.sends_riders) self->calls_.relax();
     if (all) self->calls_.call(self->anchor(), proto::ForgetRequest{self->plan_.attempt, self->anchor()}, [](Answer) {});
   });
 }
