@@ -8,7 +8,9 @@
 
 #include "base/rule.hpp"
 #include "env/span.hpp"
+#include "range/cell_check.hpp"
 #include "range/evaluate_record.hpp"
+#include "range/riders.hpp"
 
 namespace ddb::range {
 
@@ -113,12 +115,14 @@ Error missed() { return {Code::try_again, "rows are being read from the disk", {
 
 /// P3 and P5 for one key. `is_new`: it has no version. `known`: its newest version, and it has no lock; may be null.
 Checked<Written> check_key(mvcc::Reader& reader, mvcc::LockReader& locks, mvcc::TimestampCache::Lookups& floors, const env::Write& write,
-                           Timestamp read_ts, bool is_new, const NewestVersion* known) {
+                           Timestamp read_ts, bool is_new, const NewestVersion* known, const Riders* riders) {
   const auto lock = known != nullptr ? Result<std::optional<mvcc::Lock>>{} : locks.at(write.key);
   if (!lock) return std::unexpected(lock.error());
-  if (DDB_KEEPS("P3.lock") && *lock) return std::unexpected(locked_by(**lock, {write.key}));
-  const auto newest = known != nullptr ? *known : is_new ? NewestVersion{} : newest_of(reader, write.key);
+  const Timestamp riding = *lock && riders != nullptr ? riders->commit_of(write.key, **lock) : Timestamp{};
+  if (DDB_KEEPS("P3.lock") && *lock && !riding) return std::unexpected(locked_by(**lock, {write.key}));
+  auto newest = known != nullptr ? *known : is_new ? NewestVersion{} : newest_of(reader, write.key);
   if (!newest) return std::unexpected(newest.error());
+  if (riding && DDB_KEEPS("P18")) newest->ts = riding;
   if (DDB_KEEPS("P3") && newest->ts > read_ts) return std::unexpected(conflict_at(write.key, newest->ts));
   const int live_after = write.kind == env::WriteKind::erase ? 0 : 1;
   const Timestamp floor = DDB_KEEPS("P5") ? floors.at(write.key) : Timestamp{};
@@ -140,7 +144,7 @@ Checked<Timestamp> check_written(const CommitContext& context, mvcc::Reader& rea
   for (size_t i = 0, ahead = 0; i < writes.size() && ahead < keys_ahead_max; ++i) {
     const env::Write& write = writes[i];
     ahead += context.state.misses() > 0 ? 1 : 0;
-    const auto written = check_key(reader, locks, floors, write, read_ts, are_new, i < known.size() ? &known[i] : nullptr);
+    const auto written = check_key(reader, locks, floors, write, read_ts, are_new, i < known.size() ? &known[i] : nullptr, context.riders);
     if (!written) return std::unexpected(written.error());
     if (written->exists && exists == nullptr) exists = &write.key;
     min_commit_ts = std::max(min_commit_ts, written->min_commit_ts);
@@ -160,6 +164,36 @@ void raise_floor(mvcc::TimestampCache& floor, const env::KeySpan& span, Timestam
 Result<std::optional<Bytes>> newer_in(const CommitContext& context, mvcc::Reader& reader, const env::KeySpan& span,
                                       Timestamp ts, Bytes* reached) {
   return context.recent.knows_since(ts) ? context.recent.newer_in(span, ts) : reader.newer_in(span, ts, reached);
+}
+
+/// CV1: as newer_in(), but it passes the rows in which the span's cells are unchanged. It stops at a miss, and returns no key then.
+Result<std::optional<Bytes>> changed_in(const CommitContext& context, mvcc::Reader& reader, CellCheck& cells, env::KeySpan span,
+                                        Timestamp ts, Bytes* reached) {
+  const bool is_listed = context.recent.knows_since(ts);
+  const std::vector<Bytes> listed = is_listed ? context.recent.all_newer_in(span, ts) : std::vector<Bytes>{};
+  for (size_t i = 0; !is_listed || i < listed.size(); ++i) {
+    auto newer = is_listed ? Result<std::optional<Bytes>>{listed[i]} : reader.newer_in(span, ts, reached);
+    if (!newer || !*newer) return newer;
+    const auto is_kept = cells.versions_keep(**newer, span.cells);
+    if (context.state.misses() > 0) {
+      if (reached != nullptr) *reached = mvcc::encode_key(**newer);
+      break;
+    }
+    if (!is_kept) return std::unexpected(is_kept.error());
+    if (!*is_kept) return newer;
+    span.start = **newer + '\0';
+  }
+  return std::nullopt;
+}
+
+/// CV2: the locks that may change what was read of the span, at or below `at`. None is passed unless all of them are known.
+Result<std::vector<mvcc::LockAt>> changing_locks(const CommitContext& context, CellCheck& cells, const env::KeySpan& span,
+                                                 const proto::Attempt& own, Timestamp at) {
+  auto locks = context.locks().in_the_way(span, at, {own.id, own.c0}, locks_named_max);
+  if (!locks || span.cells == env::all_cells || locks->size() >= locks_named_max) return locks;
+  if (!env::is_point(span) && context.record.tentatives.any(mvcc::Tentative::State::pending)) return locks;
+  std::erase_if(*locks, [&](const mvcc::LockAt& lock) { return cells.lock_keeps(lock, span.cells).value_or(false); });
+  return locks;
 }
 
 /// The first of the locks, and those of the same attempt.
@@ -184,17 +218,19 @@ Checked<> check_there(const CommitContext& context, mvcc::Reader& reader, const 
 }
 
 /// P4 for one span. `reached`: as of mvcc::Reader::newer_in().
-Checked<> check_unchanged(const CommitContext& context, mvcc::Reader& reader, const env::KeySpan& span, const proto::Attempt& own, Timestamp read_ts,
-                          Timestamp at, Bytes* reached = nullptr) {
-  const auto newer = newer_in(context, reader, span, read_ts, reached);
+Checked<> check_unchanged(const CommitContext& context, mvcc::Reader& reader, CellCheck& cells, const env::KeySpan& span,
+                          const proto::Attempt& own, Timestamp read_ts, Timestamp at, Bytes* reached = nullptr) {
+  const auto newer = span.cells == env::all_cells ? newer_in(context, reader, span, read_ts, reached)
+                                                  : changed_in(context, reader, cells, span, read_ts, reached);
   if (!newer) return std::unexpected(newer.error());
   if (DDB_KEEPS("P4") && *newer) {
     const auto newest = newest_of(reader, **newer);
     if (!newest) return std::unexpected(newest.error());
     return std::unexpected(conflict_at(**newer, newest->ts));
   }
-  const auto locks = context.locks().in_the_way(span, at, {own.id, own.c0}, locks_named_max);
+  const auto locks = changing_locks(context, cells, span, own, at);
   if (!locks) return std::unexpected(locks.error());
+  if (locks->size() == 1 && env::is_point(span) && is_visible(context.riders, locks->front(), read_ts)) return {};
   if (DDB_KEEPS("P4.lock") && !locks->empty()) return std::unexpected(locked_by(*locks));
   return {};
 }
@@ -210,11 +246,11 @@ void note_valid(const CommitContext& context, const env::KeySpan& part, bool is_
 }
 
 /// OV7: as check_unchanged() for the first span that is not known to be valid, from where the last attempt has missed.
-Checked<> resume_unchanged(const CommitContext& context, mvcc::Reader& reader, const env::KeySpan& span, const proto::Attempt& own, Timestamp read_ts,
-                           Timestamp at, Timestamp at_max) {
-  const env::KeySpan rest{std::max(span.start, context.progress->valid_below), span.end, span.member};
+Checked<> resume_unchanged(const CommitContext& context, mvcc::Reader& reader, CellCheck& cells, const env::KeySpan& span,
+                           const proto::Attempt& own, Timestamp read_ts, Timestamp at, Timestamp at_max) {
+  const env::KeySpan rest{std::max(span.start, context.progress->valid_below), span.end, span.member, span.cells};
   Bytes reached;
-  if (auto ok = check_unchanged(context, reader, rest, own, read_ts, at, &reached); !ok) return ok;
+  if (auto ok = check_unchanged(context, reader, cells, rest, own, read_ts, at, &reached); !ok) return ok;
   if (context.state.misses() == 0 || !DDB_KEEPS("OV7.spans")) {
     note_valid(context, rest, true, own, at_max);
   } else if (const Bytes end = mvcc::decode_key(reached).value_or(Bytes{}); end > rest.start) {
@@ -227,6 +263,7 @@ Checked<> resume_unchanged(const CommitContext& context, mvcc::Reader& reader, c
 Checked<> validate_spans(const CommitContext& context, mvcc::Reader& reader, const std::vector<env::KeySpan>& spans, std::vector<Bytes> there,
                          const proto::Attempt& own, Timestamp read_ts, Timestamp at, bool may_rise = false) {
   std::ranges::sort(there);
+  CellCheck cells{reader, read_ts};
   CommitProgress* const progress = context.progress;
   for (size_t i = 0; i < spans.size(); ++i) {
     const env::KeySpan& span = spans[i];
@@ -236,9 +273,9 @@ Checked<> validate_spans(const CommitContext& context, mvcc::Reader& reader, con
       if (auto ok = check_there(context, reader, span.start, own, at); !ok && context.state.misses() == 0 && DDB_KEEPS("P12.there")) return ok;
       if (is_next) ++progress->valid_spans;  // each attempt looks at such a row anyway
     } else if (is_next) {
-      if (auto ok = resume_unchanged(context, reader, span, own, read_ts, at, may_rise ? Timestamp{UINT64_MAX} : at); !ok) return ok;
+      if (auto ok = resume_unchanged(context, reader, cells, span, own, read_ts, at, may_rise ? Timestamp{UINT64_MAX} : at); !ok) return ok;
     } else if (progress == nullptr || i >= progress->valid_spans) {
-      if (auto ok = check_unchanged(context, reader, span, own, read_ts, at); !ok) return ok;
+      if (auto ok = check_unchanged(context, reader, cells, span, own, read_ts, at); !ok) return ok;
     }
   }
   if (context.state.misses() > 0) return std::unexpected(missed());

@@ -11,6 +11,7 @@
 #include "sql/read/as_of.hpp"
 #include "sql/read/row_selection.hpp"
 #include "sql/row/second_keys.hpp"
+#include "txn/cell_reads.hpp"
 
 namespace ddb::sql {
 
@@ -69,11 +70,12 @@ Result<void> add_first_pages(Reader& reader, std::vector<KeyPiece>& pieces, Tota
   const auto batch = reader.read_batch(request);
   if (!batch) return std::unexpected(batch.error());
   // Totals are merged in key order, so everything after the first incomplete piece is read again.
+  const env::Cells cells = txn::selected_cells(totals.select);
   auto piece = pieces.begin();
   auto answer = batch->rows.begin();
   for (const env::SpanResult& result : batch->spans) {
     if (!result.is_read) break;
-    reader.note_read(piece->span());
+    reader.note_read(env::with_cells(piece->span(), cells));
     for (const auto end = answer + result.rows; answer != end; ++answer)
       if (auto merged = totals.groups.merge(*answer); !merged) return merged;
     if (result.rest) {
@@ -396,7 +398,10 @@ Result<Bytes> ReadCursor::order_key(size_t i) {
 Result<std::vector<std::optional<Bytes>>> ReadCursor::read_rows(const std::vector<Bytes>& keys) {
   if (keys.size() != 1) return read_columns(keys);
   if (for_update()) return one(reader().get_locked(keys.front(), lock_mode()));
-  return one(index_ == nullptr && reads_nothing_else() ? reader().get_now(keys.front()) : reader().get(keys.front()));
+  if (index_ == nullptr && reads_nothing_else()) return one(reader().get_now(keys.front()));
+  if (context_.one_query || sorts_ || plan_->cells == env::all_cells) return one(reader().get(keys.front()));
+  page_->some_columns = true;  // CV3: any other column has to be read again
+  return one(reader().get_cells(keys.front(), plan_->cells));
 }
 
 /// Those that SQLite has said it will use, where it may be spared the others.
