@@ -1,18 +1,19 @@
-// Decimal numbers whose digits fit 64 bits: the fast path of numeric. Each function returns what Decimal would, with the same
-// scale, or nullopt, after which the caller uses Decimal.
+// Decimal numbers whose digits fit 64 bits: those of cells, and the fast path of numeric. Results have PostgreSQL's scale.
+// After nullopt the caller takes a wider type.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <string_view>
 
-namespace ddb::pg {
+#include "batch/cell.hpp"
+
+namespace ddb::batch {
 
 /// The number `units` / 10^`scale`.
 struct SmallDecimal {
-  static constexpr int scale_max = 18;
-  using Buffer = std::array<char, 24>;
+  static constexpr int scale_max = batch::scale_max;
+  using Buffer = TextBuffer;
 
   int64_t units = 0;
   int scale = 0;  // from 0 to scale_max
@@ -32,4 +33,4 @@ struct SmallDecimal {
   std::optional<SmallDecimal> times(SmallDecimal other) const;
 };
 
-}  // namespace ddb::pg
+}  // namespace ddb::batch

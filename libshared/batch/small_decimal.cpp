@@ -1,19 +1,9 @@
-#include "pg/type/small_decimal.hpp"
+#include "batch/small_decimal.hpp"
 
 #include <cmath>
 #include <cstdlib>
 
-namespace ddb::pg {
-
-namespace {
-
-constexpr auto units_of_one = [] {  // by scale
-  std::array<int64_t, SmallDecimal::scale_max + 1> powers{1};
-  for (size_t i = 1; i < powers.size(); ++i) powers[i] = 10 * powers[i - 1];
-  return powers;
-}();
-
-}  // namespace
+namespace ddb::batch {
 
 std::optional<SmallDecimal> SmallDecimal::of(std::string_view text) {
   const bool minus = text.starts_with('-');
@@ -32,7 +22,7 @@ std::optional<SmallDecimal> SmallDecimal::of(std::string_view text) {
 /// No two numbers of 15 digits have the same double, and the division of two exact doubles rounds as reading the digits does.
 std::optional<SmallDecimal> SmallDecimal::of(double number) {
   for (int scale = 0; scale <= scale_max; ++scale) {
-    const auto one = static_cast<double>(units_of_one[scale]);
+    const auto one = static_cast<double>(powers_of_ten[scale]);
     const double scaled = number * one;
     if (!(std::abs(scaled) < 1e15)) break;
     const auto units = static_cast<int64_t>(scaled + std::copysign(0.5, scaled));
@@ -55,8 +45,8 @@ std::string_view SmallDecimal::text(Buffer& buffer) const {
 std::optional<SmallDecimal> SmallDecimal::rounded(int64_t new_scale) const {
   if (new_scale < 0 || new_scale > scale_max) return std::nullopt;
   const int more = static_cast<int>(new_scale) - scale;
-  if (more >= 0) return times({units_of_one[more], more});
-  const int64_t unit = units_of_one[-more];
+  if (more >= 0) return times({powers_of_ten[more], more});
+  const int64_t unit = powers_of_ten[-more];
   return SmallDecimal{units / unit + units % unit / (unit / 2), scale + more};
 }
 
@@ -76,4 +66,4 @@ std::optional<SmallDecimal> SmallDecimal::times(SmallDecimal other) const {
   return product;
 }
 
-}  // namespace ddb::pg
+}  // namespace ddb::batch
