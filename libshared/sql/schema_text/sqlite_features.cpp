@@ -1,12 +1,14 @@
-#include "sql/row/sqlite_features.hpp"
+#include "sql/schema_text/sqlite_features.hpp"
 
 #include <algorithm>
 #include <optional>
 #include <utility>
 
+#include "sql/parse/foreign_messages.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/possible_names.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/statement.hpp"
 #include "sql/parse/text_definition.hpp"
 #include "sql/schema_text/expression_text.hpp"
 
@@ -192,6 +194,33 @@ std::string with_postgres_calls_qualified(std::string_view sql) {
     if (s.symbol(i + 1, "(") && calls_postgres_namesake(s, i))
       edits.replace(s.tokens[i].offset, s.tokens[i].end(), quote_name(std::string{postgres_function_prefix} + s.name(i)));
   return edits.apply();
+}
+
+size_t parser_entries(const ParsedStatement& s) {
+  constexpr size_t level_max = 12;
+  std::vector<size_t> outer;  // the entries below each open level
+  size_t below = 0, level = level_max, most = 0;
+  for (size_t i = 0; i < s.tokens.size(); ++i) {
+    const bool has_clauses = s.is(i, "SELECT") || s.is(i, "WITH") || s.is(i, "BY");
+    level = has_clauses ? level_max : std::min(level + (s.symbol(i, "(") ? 1 : 2), level_max);
+    if (s.symbol(i, "(") || s.is(i, "CASE")) {
+      outer.push_back(below);
+      below += std::exchange(level, 0);
+      most = std::max(most, below);
+    } else if (!outer.empty() && (s.symbol(i, ")") || s.is(i, "END"))) {
+      level = below - outer.back();
+      below = outer.back();
+      outer.pop_back();
+    }
+  }
+  return most;
+}
+
+bool has_placeholder(std::string_view sql) {
+  if (!may_name(sql, placeholder_mark)) return false;
+  bool found = has_comment(sql, placeholder_mark);
+  for_each_name(sql, [&](std::string_view name) { found |= name.starts_with(placeholder_mark); });
+  return found;
 }
 
 }  // namespace ddb::sql

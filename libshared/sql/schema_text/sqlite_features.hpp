@@ -1,4 +1,4 @@
-// Finds in a text what SQLite has added or changed since 3.40.
+// Finds in a text what SQLite has added or changed since 3.40. It reads tokens, because the text may be newer than the grammar of ../parse.
 #pragma once
 
 #include <cstdint>
@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::sql {
@@ -34,5 +35,12 @@ constexpr std::string_view postgres_function_prefix = "pg_catalog.";
 /// SQLite 3.45 has a jsonb_set(), jsonb_insert() and jsonb_object() that are not PostgreSQL's. Returns the text with the
 /// second names in calls that mean PostgreSQL's, so that no built-in function hides them.
 std::string with_postgres_calls_qualified(std::string_view sql);
+
+/// An estimate from above of the entries on the parser's stack. An open parenthesis or CASE keeps the tokens before it there, and the empty
+/// clauses of a query too.
+size_t parser_entries(const ParsedStatement& s);
+
+/// Whether ../row/sqlite_versions.hpp has replaced a part of the text that this SQLite lacks.
+bool has_placeholder(std::string_view sql);
 
 }  // namespace ddb::sql

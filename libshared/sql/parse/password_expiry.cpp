@@ -1,4 +1,4 @@
-#include "sql/access/password_expiry.hpp"
+#include "sql/parse/password_expiry.hpp"
 
 #include <fmt/chrono.h>
 

@@ -1,4 +1,4 @@
-#include "sql/access/statement.hpp"
+#include "sql/parse/access_statement.hpp"
 
 #include <fmt/format.h>
 
@@ -7,10 +7,7 @@
 #include <charconv>
 
 #include "base/size_text.hpp"
-#include "sql/access/password.hpp"
-#include "sql/access/password_expiry.hpp"
-#include "sql/access/rights.hpp"
-#include "sql/access/scram.hpp"
+#include "sql/parse/password_expiry.hpp"
 #include "sql/parse/token_cursor.hpp"
 
 namespace ddb::sql {
@@ -334,17 +331,13 @@ std::optional<AccessStatement> access_statement(const ParsedStatement& s) {
     const std::string verb = s.is(0, "GRANT") ? "GRANT" : "REVOKE";
     return AccessStatement{rights ? AccessKind::grants : AccessKind::roles, rights ? verb : verb + " ROLE"};
   }
-  const size_t count = s.tokens.size();
-  const bool owner = s.is(0, "ALTER") && count >= 6 && s.is(count - 3, "OWNER") && s.is(count - 2, "TO");
-  const size_t setting =
-      find_word(s, {0, count}, "SET") < count ? find_word(s, {0, count}, "SET") : find_word(s, {0, count}, "RESET");
+  if (!s.is(0, "ALTER") || !s.is_any(1, {"TABLE", "VIEW", "SEQUENCE", "SCHEMA"})) return std::nullopt;
+  const size_t name = s.head.name.first + (s.is(s.head.name.first, "ONLY") ? 1 : 0);
+  const size_t verb = name + (s.symbol(name + 1, ".") ? 3 : 1);
+  const bool owner = s.is(verb, "OWNER") && s.is(verb + 1, "TO") && verb + 3 == s.tokens.size();
   const bool option =
-      s.is(0, "ALTER") && s.symbol(setting + 1, "(") && (s.is(setting + 2, "AUDIT") || s.is(setting + 2, "SECURITY_INVOKER"));
-  if ((owner && s.is(1, "SCHEMA")) || ((owner || option) && (s.is(1, "TABLE") || s.is(1, "VIEW") || s.is(1, "SEQUENCE")))) {
-    std::string kind{s.at(1)};
-    for (char& c : kind) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-    return AccessStatement{AccessKind::grants, "ALTER " + kind};
-  }
+      s.is_any(verb, {"SET", "RESET"}) && s.symbol(verb + 1, "(") && s.is_any(verb + 2, {"AUDIT", "SECURITY_INVOKER"});
+  if (owner || (option && !s.is(1, "SCHEMA"))) return AccessStatement{AccessKind::grants, s.head.tag};
   return std::nullopt;
 }
 
@@ -363,13 +356,13 @@ request::Names databases_named(const AccessRequest& parsed) {
 
 std::string audited_name(const ParsedStatement& s) {
   if (!s.head.object.empty()) return s.head.object.back();
-  for (size_t i = 1; i + 1 < s.tokens.size(); ++i) {
-    const bool before_name = s.is(i, "TABLE") || s.is(i, "VIEW") || s.is(i, "SEQUENCE") || s.is(i, "ROLE") || s.is(i, "USER") ||
-                             s.is(i, "ON") || s.is(i, "TO") || s.is(i, "FROM");
-    const bool is_keyword = s.is(i + 1, "TABLE") || s.is(i + 1, "IF") || s.is(i + 1, "EXISTS") || s.is(i + 1, "ALL");
-    if (before_name && !is_keyword && s.is_name(i + 1)) return s.name(i + 1);
-  }
-  return {};
+  const auto parsed = parse_access(s);
+  if (!parsed) return {};
+  if (const auto* const rights = std::get_if<request::GrantRights>(&*parsed)) return rights->objects.front().name;
+  if (const auto* const roles = std::get_if<request::GrantRoles>(&*parsed)) return roles->members.front();
+  if (const auto* const owned = std::get_if<request::OwnedBy>(&*parsed)) return owned->heir.value_or("");
+  const auto* const role = std::get_if<request::SetRole>(&*parsed);
+  return role != nullptr ? role->name : "";
 }
 
 }  // namespace ddb::sql

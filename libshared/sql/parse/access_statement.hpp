@@ -111,7 +111,7 @@ Result<AccessRequest> parse_access(const ParsedStatement& s);
 /// The names in ALTER DATABASE, or in GRANT or REVOKE ... ON DATABASE.
 request::Names databases_named(const AccessRequest& parsed);
 
-/// The name that the audit log shows for a definition or a grant (SE12), even a malformed one. Never a password.
+/// The name that the audit log shows for a definition or a grant (SE12); empty for a malformed grant. Never a password.
 std::string audited_name(const ParsedStatement& s);
 
 }  // namespace ddb::sql
