@@ -4,6 +4,8 @@
 #include <vector>
 
 #include "sql/read/read_plan.hpp"
+#include "sql/report/order_checks.hpp"
+#include "sql/report/subqueries.hpp"
 
 namespace ddb::sql::report {
 
@@ -85,6 +87,40 @@ bool may_be_read_in_part(Planning& planning, const SyntaxNode& select) {
   if (has_groups && block.group_by.empty()) return false;
   if (!block.limit.empty() && planning.rewrite.estimator.limit_of(block)) return false;
   return is_demand_partial(planning, select, !has_groups && !block.distinct && !planning.names.has_windows(select));
+}
+
+bool is_read_in_order(Planning& planning, const SyntaxNode& select) {
+  NameResolver& names = planning.names;
+  const SyntaxNode& query = *select.parent;
+  if (names.block_of(select).compound && query.child(NodeKind::limit) != nullptr) return true;
+  if (query.parent == nullptr) return false;
+  const auto readers = readers_of(planning, query);
+  if (readers.empty()) return subquery_of(*query.parent->parent) != query.parent;
+  return std::ranges::any_of(readers, [&](const optimize::Source* source) {
+    if (std::ranges::count(planning.leaves, source) > 0) return false;
+    const optimize::Block& block = *source->block;
+    const SyntaxNode& reader = names.select_of(block);
+    const bool may_recur = reader.span.last <= query.span.last && query.parent->is(NodeKind::common_table);
+    // SQLite would test the reader's conditions before the SELECT's joins.
+    const bool merges = (!block.where.empty() || block.sources.size() > 1) && !names.has_windows(select);
+    return may_recur || merges || block.distinct || !block.limit.empty() || names.has_groups(reader) ||
+           names.has_windows(reader) || is_read_in_order(planning, reader);
+  });
+}
+
+bool is_joined_in_order(Planning& planning, const SyntaxNode& select) {
+  return std::ranges::any_of(readers_of(planning, *select.parent), [&](const optimize::Source* source) {
+    const optimize::Block& block = *source->block;
+    if (block.sources.size() == 1 || std::ranges::count(planning.leaves, source) > 0) return false;
+    const auto shows_order = [&](const SyntaxNode* call) {
+      return planning.names.is_aggregate(*call) && !ignores_order(planning.rewrite.s, *call);
+    };
+    return (!block.limit.empty() && block.order.empty()) ||
+           std::ranges::any_of(find_nodes(*planning.names.select_of(block).parent, NodeKind::call, false),
+                               [&](const SyntaxNode* call) {
+                                 return select_around(*call) == &planning.names.select_of(block) && shows_order(call);
+                               });
+  });
 }
 
 const SyntaxNode* window_of_first_ranks(Planning& planning, const SyntaxNode& select) {

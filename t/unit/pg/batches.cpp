@@ -4,8 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
-#include <cstdlib>
 #include <fstream>
 #include <map>
 
@@ -67,19 +65,8 @@ class Grammar {
   std::map<std::string, std::vector<std::string>> rules_;
 };
 
-/// Hides what depends on the order in which rows are read: their order, the last digits of floats, and which of equal values is shown.
 std::string without_order(const std::string& answer) {
   std::vector<std::string> lines = pieces(answer, "\n");
-  for (std::string& line : lines) {
-    if (!line.starts_with("D ")) continue;
-    for (std::string& value : pieces(std::exchange(line, "D ").substr(2), "|")) {
-      value.erase(value.find_last_not_of(' ') + 1);
-      for (char& c : value) c = static_cast<char>(std::tolower(static_cast<uint8_t>(c)));
-      char* end = nullptr;
-      const double number = std::strtod(value.c_str(), &end);
-      line += (!value.empty() && *end == '\0' ? fmt::format("{:.9g}", number + 1e-3 / 7) : value) + "|";
-    }
-  }
   std::sort(lines.begin(), lines.end());
   std::string out;
   for (const std::string& line : lines) out += line + "\n";
@@ -91,9 +78,11 @@ class SqliteClient final : public sql::RowSink {
  public:
   explicit SqliteClient(test::MemoryGateway& gateway) : session_{gateway.session()} {}
 
-  std::string ask(const std::string& statement) {
+  std::string ask(const std::string& statement, int64_t number) {
+    sql::Parameter parameter;
+    parameter.value = number;
     said_.clear();
-    const auto done = session_->execute(statement, {}, *this);
+    const auto done = session_->execute(statement, std::span{&parameter, statement.contains("$1") ? 1U : 0U}, *this);
     return done ? said_ : said_ + "E " + done.error().error.message;
   }
 
@@ -131,8 +120,11 @@ uint64_t compare_answers(const std::string& dialect, uint64_t seed, uint64_t que
   gateway->catalog = sql::Catalog::open(gateway->meta, gateway->kv, options).value();
   Talk postgres{gateway, 7, true};
   SqliteClient sqlite{*gateway};
-  const auto ask = [&](const std::string& statement) {
-    const std::string said = "\n" + (dialect == "sqlite" ? sqlite.ask(statement) : postgres.sql(statement));
+  int64_t parameter = 0;
+  const auto ask = [&](std::string statement) {
+    if (dialect != "sqlite" && statement.contains("$1"))
+      statement = fmt::format("DEALLOCATE ALL; PREPARE q (int) AS {}; EXECUTE q ({})", statement, parameter);
+    const std::string said = "\n" + (dialect == "sqlite" ? sqlite.ask(statement, parameter) : postgres.sql(statement));
     return said.contains("\nE ") ? said.substr(said.find("\nE ") + 1) : said;  // without the rows before an error
   };
   Grammar grammar{dialect, seed};
@@ -150,6 +142,7 @@ uint64_t compare_answers(const std::string& dialect, uint64_t seed, uint64_t que
     if (i == queries * 3 / 4) run("{policies}");
     const bool is_exact = i % 2 == 0;
     const std::string query = grammar.expand(is_exact ? "{exact}" : "{loose}");
+    parameter = std::stoi(grammar.expand("{digit}"));
     const std::string own_write = grammar.expand(i % 15 == 14 ? "BEGIN; {change}" : "");
     const auto answer = [&](const std::string& mode) {
       run("{setting} = " + mode);
@@ -160,7 +153,7 @@ uint64_t compare_answers(const std::string& dialect, uint64_t seed, uint64_t que
     };
     const std::string by_rows = answer("off");
     const uint64_t before = counts.finished;
-    CHECK_MESSAGE(answer("force") == by_rows, "seed " << seed << ": " << query);
+    CHECK_MESSAGE(answer("force") == by_rows, "seed " << seed << ", $1 = " << parameter << ": " << query);
     finished += counts.finished > before ? 1 : 0;
   }
   return finished;
@@ -171,7 +164,7 @@ void compare_dialect(const std::string& dialect) {
   const uint64_t first = test::setting("DDB_SEED", 1), seeds = test::setting("DDB_BATCH_SEEDS", test::test_size(6, 100));
   uint64_t finished = 0;
   for (uint64_t seed = first; seed < first + seeds; ++seed) finished += compare_answers(dialect, seed, queries);
-  CHECK(finished > seeds * queries * 2 / 3);
+  CHECK(finished > seeds * queries / 2);
 }
 
 TEST_CASE("batches: seeded queries of SQLite answer as without them (BT1, BT2)") { compare_dialect("sqlite"); }

@@ -1,4 +1,4 @@
-// RP1 to RP8: the plans of reports, and their answers beside those of stock SQLite.
+// RP1 to RP9: the plans of reports, and their answers beside those of stock SQLite.
 #include <initializer_list>
 #include <string>
 
@@ -51,8 +51,12 @@ TEST_CASE("reports: the remainder keeps names, affinities, collations and orders
       {"SELECT n, rank() OVER (ORDER BY count(*)), (SELECT count(*) FROM b WHERE b.n = a.n) FROM a GROUP BY n", "aggregate"},
       {"SELECT s, max(id) FROM a GROUP BY n", "scan a (project)"},
       {"SELECT group_concat(s) FROM a WHERE n * 2 > 0", "scan a (where"},
-      {"SELECT group_concat(b.id) FROM a LEFT JOIN b ON b.id = a.n", "shows the order"},
-      {"SELECT sum(r) = (SELECT sum(r) FROM b) FROM a JOIN b USING (id)", "sums of floats"},
+      {"SELECT group_concat(b.id) FROM a LEFT JOIN b ON b.n = a.n", "shows the order"},
+      {"SELECT sum(r) FROM b LEFT JOIN a ON a.id = b.a", "left hash"},
+      {"SELECT sum(a.n / 4.0) FROM a JOIN b USING (n)", "inner hash"},
+      {"SELECT a.id, row_number() OVER (ORDER BY b.id, a.id) FROM a JOIN b USING (n)", "check for ties"},
+      {"SELECT count(*) FROM a WHERE abs(n) > 5 AND id > 2", "check for errors"},
+      {"SELECT count(*) FROM a JOIN b USING (id) WHERE json_extract(a.n + b.n, '$')", "several tables may fail"},
   });
 }
 
