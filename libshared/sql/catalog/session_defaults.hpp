@@ -2,15 +2,18 @@
 //
 //   metadata key         value
 //   pg/defaults          vector<SessionDefaults>; every change compares and writes it
-//   pg/defaults/<id>     the entries of one role, once roles have a key each (sql/catalog/stored_access.hpp). Then the first key has
+//   pg/defaults/<id>     the entries of one role, once roles have a key each (stored_access.hpp). Then the first key has
 //                        an entry without settings, so that logins to other clusters need no second request
 //
 // An entry belongs to a role by its id. Releases before 0.5.0 know only the name, so that follows each rename, and decides in the
 // entries that they have written.
+//
+// A transaction keeps DefaultsEdits. They are applied in the write that publishes its draft of the main database (drafts.hpp).
 #pragma once
 
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,18 +23,21 @@
 #include "env/meta.hpp"
 #include "sql/parse/access.hpp"
 
-namespace ddb::gateway {
+namespace ddb::sql {
+
+struct AlsoInMeta;
 
 inline constexpr std::string_view session_defaults_key = "pg/defaults";
 
 /// Whose settings are meant. Without a name: those for any role.
 struct DefaultsRole {
   std::string name{};
-  uint64_t id = sql::everybody;  // everybody: no role has the name, as where nobody has to log in
+  uint64_t id = everybody;  // everybody: no role has the name, as where nobody has to log in
 
   /// `roles` may be null.
-  static DefaultsRole named(const std::string& name, const sql::Access* roles);
+  static DefaultsRole named(const std::string& name, const Access* roles);
   auto operator<=>(const DefaultsRole&) const = default;
+  static constexpr auto fields() { return FieldList<&DefaultsRole::name, &DefaultsRole::id>{}; }
 };
 
 struct SessionDefaults {
@@ -45,15 +51,33 @@ struct SessionDefaults {
   std::string database;  // empty: any
   std::string role;      // empty: any
   std::vector<Setting> settings = {};
-  uint64_t role_id = sql::everybody;  // everybody: `role` decides
+  uint64_t role_id = everybody;  // everybody: `role` decides
 
-  bool is_of(const DefaultsRole& one) const { return role_id != sql::everybody ? role_id == one.id : role == one.name; }
+  bool is_of(const DefaultsRole& one) const { return role_id != everybody ? role_id == one.id : role == one.name; }
   /// nullopt: there is none any more. Names compare without case.
   void set(std::string_view name, std::optional<std::string_view> value);
 
   bool operator==(const SessionDefaults&) const = default;
   static constexpr auto fields() {
     return FieldList<&SessionDefaults::database, &SessionDefaults::role, &SessionDefaults::settings, &SessionDefaults::role_id>{};
+  }
+};
+
+/// What one statement does to the entries of one role, or to those for any role. Applying it twice does no more.
+struct DefaultsEdit {
+  /// Numbers are stored: never reuse.
+  enum class Verb : uint8_t { set = 0, reset = 1, reset_all = 2, rename_role = 3, drop_role = 4 };
+
+  Verb verb = Verb::set;
+  DefaultsRole role{};
+  std::string database{};
+  std::string name{};  // of the setting, or the new one of the role
+  std::string value{};
+
+  void apply(std::vector<SessionDefaults>& all) const;
+  static constexpr auto fields() {
+    return FieldList<&DefaultsEdit::verb, &DefaultsEdit::role, &DefaultsEdit::database, &DefaultsEdit::name,
+                     &DefaultsEdit::value>{};
   }
 };
 
@@ -65,10 +89,11 @@ Result<std::vector<SessionDefaults>> read_defaults(env::Meta& meta, const Defaul
 /// `role`, and those for any role; nullopt allows all.
 Result<void> change_defaults(env::Meta& meta, const std::optional<DefaultsRole>& role,
                              const std::function<void(std::vector<SessionDefaults>&)>& change);
-/// Gives the entries of a role its new name, or forgets them if that is empty.
-Result<void> rename_defaults(env::Meta& meta, const sql::Role& before, const std::string& to);
+Result<void> edit_defaults(env::Meta& meta, std::span<const DefaultsEdit> edits);
+/// Adds the same to another write, which then fails if the settings change first. Without edits it reads nothing.
+Result<void> add_defaults_writes(env::Meta& meta, std::span<const DefaultsEdit> edits, AlsoInMeta& write);
 /// The puts that store the settings of a backup in a cluster that keeps its own roles, where those of the same names get them.
-Result<std::vector<env::MetaOp>> restored_defaults(env::Meta& saved, const sql::Access& roles);
+Result<std::vector<env::MetaOp>> restored_defaults(env::Meta& saved, const Access& roles);
 
 /// Those for this database and role, which is there already or made.
 SessionDefaults& defaults_for(std::vector<SessionDefaults>& all, const std::string& database, const DefaultsRole& role);
@@ -76,4 +101,4 @@ SessionDefaults& defaults_for(std::vector<SessionDefaults>& all, const std::stri
 std::vector<SessionDefaults::Setting> settings_of(const std::vector<SessionDefaults>& all, std::string_view database,
                                                   const DefaultsRole& role);
 
-}  // namespace ddb::gateway
+}  // namespace ddb::sql

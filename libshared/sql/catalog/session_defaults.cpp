@@ -1,13 +1,14 @@
-#include "gateway/session_defaults.hpp"
+#include "sql/catalog/session_defaults.hpp"
 
 #include <algorithm>
 #include <map>
 
 #include "codec/archive.hpp"
+#include "sql/catalog/schema_store.hpp"
 #include "sql/catalog/stored_access.hpp"
 #include "sql/parse/schema.hpp"
 
-namespace ddb::gateway {
+namespace ddb::sql {
 
 namespace {
 
@@ -40,7 +41,7 @@ struct StoredDefaults {
     std::map<Bytes, std::vector<SessionDefaults>> values;
     values[defaults_key].resize(is_split ? 1 : 0);
     for (const SessionDefaults& one : all)
-      values[is_split && one.role_id != sql::everybody ? role_defaults_key(one.role_id) : defaults_key].push_back(one);
+      values[is_split && one.role_id != everybody ? role_defaults_key(one.role_id) : defaults_key].push_back(one);
     return values;
   }
 };
@@ -49,7 +50,7 @@ struct StoredDefaults {
 Result<StoredDefaults> read_stored_defaults(env::Meta& meta, const std::optional<DefaultsRole>& role) {
   StoredDefaults stored;
   auto done = stored.read(meta, defaults_key, role ? Bytes{} : prefix_end(role_defaults_prefix));
-  if (done && stored.is_split && role && role->id != sql::everybody) done = stored.read(meta, role_defaults_key(role->id));
+  if (done && stored.is_split && role && role->id != everybody) done = stored.read(meta, role_defaults_key(role->id));
   if (!done) return std::unexpected(done.error());
   return stored;
 }
@@ -64,15 +65,51 @@ std::vector<env::MetaOp> defaults_changes(const StoredDefaults& before, const St
   return ops;
 }
 
+Result<void> add_changed_defaults(env::Meta& meta, const std::optional<DefaultsRole>& role,
+                                  const std::function<void(std::vector<SessionDefaults>&)>& change, AlsoInMeta& write) {
+  const auto before = read_stored_defaults(meta, role);
+  if (!before) return std::unexpected(before.error());
+  StoredDefaults after = *before;
+  change(after.all);
+  std::erase_if(after.all, [](const SessionDefaults& one) { return one.settings.empty(); });
+  write.compares.push_back({defaults_key, before->revision});
+  if (after.all == before->all) return {};
+  after.is_split = after.is_split || is_access_split(meta).value_or(false);
+  std::ranges::copy(defaults_changes(*before, after), std::back_inserter(write.ops));
+  return {};
+}
+
+/// nullopt: they concern several.
+std::optional<DefaultsRole> role_of_edits(std::span<const DefaultsEdit> edits) {
+  const auto is_same = [&](const DefaultsEdit& one) { return one.role.id == edits.front().role.id; };
+  return !edits.empty() && std::ranges::all_of(edits, is_same) ? std::optional{edits.front().role} : std::nullopt;
+}
+
+void apply_defaults_edits(std::span<const DefaultsEdit> edits, std::vector<SessionDefaults>& all) {
+  for (const DefaultsEdit& edit : edits) edit.apply(all);
+}
+
 }  // namespace
 
-DefaultsRole DefaultsRole::named(const std::string& name, const sql::Access* roles) {
-  const sql::Role* const found = roles != nullptr ? roles->find(name) : nullptr;
-  return {name, found != nullptr ? found->id : sql::everybody};
+void DefaultsEdit::apply(std::vector<SessionDefaults>& all) const {
+  switch (verb) {
+    case Verb::set: defaults_for(all, database, role).set(name, value); break;
+    case Verb::reset: defaults_for(all, database, role).set(name, std::nullopt); break;
+    case Verb::reset_all: defaults_for(all, database, role).settings.clear(); break;
+    case Verb::drop_role: std::erase_if(all, [&](const SessionDefaults& one) { return one.is_of(role); }); break;
+    case Verb::rename_role:
+      for (SessionDefaults& one : all)
+        if (one.is_of(role)) one.role = name, one.role_id = role.id;
+  }
+}
+
+DefaultsRole DefaultsRole::named(const std::string& name, const Access* roles) {
+  const Role* const found = roles != nullptr ? roles->find(name) : nullptr;
+  return {name, found != nullptr ? found->id : everybody};
 }
 
 void SessionDefaults::set(std::string_view name, std::optional<std::string_view> value) {
-  std::erase_if(settings, [&](const Setting& setting) { return sql::same_name(setting.name, name); });
+  std::erase_if(settings, [&](const Setting& setting) { return same_name(setting.name, name); });
   if (value) settings.push_back({std::string{name}, std::string{*value}});
 }
 
@@ -89,29 +126,24 @@ Result<std::vector<SessionDefaults>> read_defaults(env::Meta& meta, const Defaul
 Result<void> change_defaults(env::Meta& meta, const std::optional<DefaultsRole>& role,
                              const std::function<void(std::vector<SessionDefaults>&)>& change) {
   for (;;) {
-    const auto before = read_stored_defaults(meta, role);
-    if (!before) return std::unexpected(before.error());
-    StoredDefaults after = *before;
-    change(after.all);
-    std::erase_if(after.all, [](const SessionDefaults& one) { return one.settings.empty(); });
-    if (after.all == before->all) return {};
-    after.is_split = after.is_split || sql::is_access_split(meta).value_or(false);
-    const auto changed = meta.txn({{defaults_key, before->revision}}, defaults_changes(*before, after));
+    AlsoInMeta write;
+    if (auto added = add_changed_defaults(meta, role, change, write); !added || write.ops.empty()) return added;
+    const auto changed = meta.txn(write.compares, write.ops);
     if (!changed) return std::unexpected(changed.error());
     if (changed->succeeded) return {};
   }
 }
 
-Result<void> rename_defaults(env::Meta& meta, const sql::Role& before, const std::string& to) {
-  const DefaultsRole role{before.name, before.id};
-  return change_defaults(meta, role, [&](std::vector<SessionDefaults>& known) {
-    if (to.empty()) std::erase_if(known, [&](const SessionDefaults& one) { return one.is_of(role); });
-    for (SessionDefaults& one : known)
-      if (one.is_of(role)) one.role = to, one.role_id = role.id;
-  });
+Result<void> edit_defaults(env::Meta& meta, std::span<const DefaultsEdit> edits) {
+  return change_defaults(meta, role_of_edits(edits), std::bind_front(apply_defaults_edits, edits));
 }
 
-Result<std::vector<env::MetaOp>> restored_defaults(env::Meta& saved, const sql::Access& roles) {
+Result<void> add_defaults_writes(env::Meta& meta, std::span<const DefaultsEdit> edits, AlsoInMeta& write) {
+  if (edits.empty()) return {};
+  return add_changed_defaults(meta, role_of_edits(edits), std::bind_front(apply_defaults_edits, edits), write);
+}
+
+Result<std::vector<env::MetaOp>> restored_defaults(env::Meta& saved, const Access& roles) {
   auto stored = read_stored_defaults(saved, std::nullopt);
   if (!stored) return std::unexpected(stored.error());
   for (SessionDefaults& one : stored->all) one.role_id = DefaultsRole::named(one.role, &roles).id;
@@ -142,4 +174,4 @@ std::vector<SessionDefaults::Setting> settings_of(const std::vector<SessionDefau
   return std::move(mine.settings);
 }
 
-}  // namespace ddb::gateway
+}  // namespace ddb::sql
