@@ -1,15 +1,16 @@
-#include "codec/selector.hpp"
+#include "batch/selector.hpp"
 
 #include <doctest/doctest.h>
 
 #include "codec/archive.hpp"
+#include "env/random.hpp"
 
 using namespace ddb;
 using codec::Collation;
 using codec::SelectOp;
 using codec::Selection;
 using codec::SelectTotal;
-using codec::Selector;
+using batch::Selector;
 using codec::Value;
 using codec::ValueView;
 
@@ -226,5 +227,45 @@ TEST_CASE("integers are compared with numbers as their parts of keys are") {
       CHECK(passes({is(SelectOp::lt, constant)}, value) == (part(value) < part(constant)));
       CHECK(passes({is(SelectOp::eq, constant)}, value) == (part(value) == part(constant)));
     }
+  }
+}
+
+TEST_CASE("a chunk of rows gives the same answer as each row by itself") {
+  const std::vector<Value> values{null, int64_t{1}, int64_t{-7}, int64_t{300}, 1.0, 0.25, -0.0, INT64_MAX, std::string{"a"}, std::string{"A"},
+                                  std::string{"a "}, std::string{"1.50"}, std::string{"2024-02-29"}, codec::Blob{"a"}};
+  Random random{1};
+  for (int round = 0; round < 600; ++round) {
+    INFO("round ", round);
+    const size_t kinds = 2 + random.below(values.size() - 1);
+    const auto collation = static_cast<Collation>(random.below(3));
+    const auto any_test = [&] {
+      const auto op = static_cast<SelectOp>(1 + random.below(9));
+      return is(op, values[1 + random.below(kinds - 1)], collation);
+    };
+    Selection selection = about_rows();
+    selection.condition = {any_test(), any_test(), {.op = random.one_in(2) ? SelectOp::both : SelectOp::either}};
+    if (random.one_in(2)) selection.condition.push_back({.op = SelectOp::negate});
+    if (round % 3 == 0) {
+      selection.totals = {{.total = static_cast<SelectTotal>(1 + random.below(5)), .column = 2, .collation = collation}};
+      selection.group_by.assign(random.below(2), 1);
+    } else {
+      selection.cells = {3};
+      selection.first = round % 3 == 1 ? 5 : 0;
+      selection.order = {{.column = 2, .collation = collation, .descending = random.one_in(2), .nulls_last = random.one_in(2)}};
+    }
+    Selector single = Selector::open(selection).value(), chunked = Selector::open(selection).value();
+    std::vector<env::KeyValue> expected, given;
+    const auto give = [&](BytesView its_key, BytesView its_row) {
+      given.push_back({Bytes{its_key}, Bytes{its_row}});
+      return Result<void>{};
+    };
+    for (int64_t id = 1; id <= 60; ++id) {
+      const Bytes stored = row({values[random.below(kinds)], values[random.below(kinds)]});
+      if (const auto taken = single.take(key(id), stored).value()) expected.push_back({key(id), Bytes{*taken}});
+      chunked.defer(key(id), stored);
+      if (id % 30 == 0) REQUIRE(chunked.flush(give));
+    }
+    REQUIRE(given == expected);
+    REQUIRE(chunked.take_gathered() == single.take_gathered());
   }
 }
