@@ -1,13 +1,10 @@
-#include "pg/translate/folding.hpp"
+#include "pg/parse/folding.hpp"
 
 #include <sqlite3.h>
 
 #include <algorithm>
 
 #include "pg/parse/scan.hpp"
-#include "pg/query/tree/table_functions.hpp"
-#include "pg/type/namespaces.hpp"
-#include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
 
@@ -76,6 +73,26 @@ std::string folded(std::string_view statement) {
   return out;
 }
 
+std::string with_plain_strings(std::string_view statement) {
+  const std::string text = folded(statement);
+  sql::Edits edits{text};
+  for (const Token& token : scan(text))
+    if (token.form == Form::escaped || token.form == Form::dollars)
+      edits.replace(token.offset, token.end(), sql::quote_text(content(text, token)));
+  return edits.apply();
+}
+
+std::string with_single_spaces(std::string_view expression) {
+  std::string out;
+  size_t behind = 0;
+  for (const Token& token : scan(expression)) {
+    if (token.offset > behind && token.size > 0) out += ' ';
+    out += expression.substr(token.offset, token.size);
+    behind = token.end();
+  }
+  return out;
+}
+
 std::string without_comments(std::string_view statement) {
   std::string out{statement};
   for (size_t at = 0; const Token& token : scan(statement)) {
@@ -105,39 +122,35 @@ bool quote_as_names(std::string& sql) {
     if (depth == 0 && is(i, "AS")) table = false;  // CREATE TABLE ... AS SELECT
     if (is(i, ")") && depth > 0 && depth-- == expression && !index) expression = 0;
     const std::string_view text = std::string_view{sql}.substr(token.offset, token.size);
-    if (token.kind != TokenKind::quoted || text.front() != '"' || text.starts_with(unnest_prefix) ||
-        text.starts_with(lateral_prefix) || ((table || index) && expression == 0))
-      continue;
+    if (token.kind != TokenKind::quoted || text.front() != '"' || ((table || index) && expression == 0)) continue;
     if (text.contains('`') && text.contains(']')) return false;
     sql.replace(token.offset, token.size, requoted(text));
   }
   return true;
 }
 
-std::string shown_definition(std::string_view sql, const sql::Schema& schema) {
-  const sql::ParsedStatement s = sql::parse_statement(sql);
+std::string with_double_quotes(std::string_view sql) {
   sql::Edits edits{sql};
-  for (size_t i = 0; i < s.tokens.size(); ++i) {
-    if (s.tokens[i].kind != TokenKind::quoted) continue;
-    const std::string name = s.name(i);
-    const bool exists = schema.find_table(name) != nullptr || schema.find_object(name) != nullptr || s.symbol(i + 1, "(");
-    const Place place = exists && !s.symbol(i - 1, ".") ? place_of(schema, name) : Place{"public", name};
-    const bool is_found = place.schema == "public" && place_of(schema, place.name).schema == "public";
-    if (place.name != name) edits.replace(s.tokens[i].offset, s.tokens[i].end(), shown_place(place, !is_found));
-    else if (s.at(i).front() == '`') edits.replace(s.tokens[i].offset, s.tokens[i].end(), sql::quote_name(name));
-  }
+  for (const sql::Token& token : sql::tokenize(sql))
+    if (token.kind == TokenKind::quoted && sql[token.offset] == '`')
+      edits.replace(token.offset, token.end(), sql::quote_name(sql::unquote(sql.substr(token.offset, token.size))));
   return edits.apply();
 }
 
-std::string shown_query(std::string_view view, const sql::Schema& schema) {
-  const sql::ParsedStatement s = sql::parse_statement(view);
-  const size_t as = sql::find_word(s, {0, s.tokens.size()}, "AS");
-  if (as + 1 >= s.tokens.size()) return shown_definition(view);
-  const std::string body = shown_definition(s.cut({as + 1, s.tokens.size()}), schema);
-  if (!s.symbol(as - 1, ")")) return " " + body + ";";
-  size_t open = as - 1;
-  while (open > 0 && !s.symbol(open, "(")) --open;
-  return " WITH named" + shown_definition(s.cut({open, as})) + " AS (" + body + ") SELECT * FROM named;";
+std::string with_fitted_names(std::string_view statement, size_t size_min,
+                              const std::function<std::string(const std::string&)>& fitted) {
+  const Tokens tokens = scan(statement);
+  sql::Edits edits{statement};
+  for (size_t i = 0; i < tokens.last(); ++i) {
+    if (!tokens.is_name(i) || tokens[i].size < size_min) continue;
+    const bool is_word = tokens[i].kind == TokenKind::word;
+    const std::string name = is_word ? sql::to_lower(tokens.text(i)) : tokens.name(i), meant = fitted(name);
+    if (meant == name) continue;
+    std::string written = is_word && meant.size() < name.size() ? meant : sql::quote_name(meant);
+    written.resize(std::max(written.size(), tokens[i].size), ' ');
+    edits.replace(tokens[i].offset, tokens[i].end(), std::move(written));
+  }
+  return edits.apply();
 }
 
 static bool has_comment_mark(std::string_view part) { return part.contains("*/") || part.contains("/*"); }

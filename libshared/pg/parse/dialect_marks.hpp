@@ -1,4 +1,4 @@
-// SQLite's forms that PostgreSQL's grammar has no words for, in words that it takes. translate/respelling.cpp writes them, and this room reads them.
+// SQLite's forms that PostgreSQL's grammar has no words for, in words that it takes. respelling.cpp writes them, and ../query/bind reads them.
 #pragma once
 
 #include <array>

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "pg/parse/source_text.hpp"
 #include "pg/parse/tree.hpp"
 #include "pg/type/error.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -18,6 +19,17 @@ sql::Edits respelled_tokens(std::string_view statement, const sql::Schema& schem
 
 /// What the grammar's error tells: a subquery lacks an alias, or a name is a keyword to PostgreSQL alone. Empty: it is neither.
 sql::Edits respelled_at(std::string_view statement, const SqlError& error);
+
+/// The tree of a command that PostgreSQL's grammar refuses as it is: with BEGIN IMMEDIATE, names in SQLite's quotes, a setting's value without
+/// quotes, or SQLite's dialect in a query or condition. Such a query or condition is a stand-in there, and has to be taken from the text;
+/// offsets stay. 42601: it is no such command.
+SqlResult<Tree> respelled_tree(std::string_view statement);
+
+/// The tree of a command in any spelling. Earlier releases took keywords for names, as in f(offset int); `text` gets quotes around these.
+SqlResult<Tree> tree_of_stored_command(std::string& text);
+
+/// SQLite's `name`, [name] and == in PostgreSQL's words, whose grammar might take them for operators. Empty: there are none.
+std::string in_standard_spelling(const SourceText& source);
 
 /// A text on its way to one that can be written for SQLite, and the edits that have made it. It refers to the first text.
 class Draft {

@@ -1,4 +1,4 @@
-#include "pg/translate/respelling.hpp"
+#include "pg/parse/respelling.hpp"
 
 #include <fmt/format.h>
 #include <sqlite3.h>
@@ -10,9 +10,11 @@
 #include <ranges>
 
 #include "base/cause.hpp"
+#include "pg/parse/dialect_marks.hpp"
+#include "pg/parse/folding.hpp"
+#include "pg/parse/layout.hpp"
 #include "pg/parse/scan.hpp"
-#include "pg/query/bind/marks.hpp"
-#include "pg/translate/folding.hpp"
+#include "pg/parse/source_cursor.hpp"
 
 namespace ddb::pg {
 
@@ -61,9 +63,7 @@ class Respeller {
 
   sql::Edits for_sqlite() {
     for (size_t i = 0; i + 1 < tokens_.size(); ++i) {
-      const Form form = tokens_[i].form;
-      if (form == Form::numbered) replace(i, i + 1, fmt::format("?{}", at(i).substr(1)));
-      if (form == Form::escaped || form == Form::dollars) replace(i, i + 1, sql::quote_text(content(text_, tokens_[i])));
+      if (tokens_[i].form == Form::numbered) replace(i, i + 1, fmt::format("?{}", at(i).substr(1)));
       if (at(i + 1) != "." || at(i - 1) == ".") continue;
       if (const std::string space = tokens_.name(i); space == "public" || space == "pg_catalog") replace(i, i + 2, "");
       else if (space == "pg_temp") replace(i, i + 1, "temp");
@@ -76,7 +76,7 @@ class Respeller {
   std::string_view at(size_t i) const { return tokens_.text(i); }
   /// `words`: in lower case, each between spaces.
   bool is(size_t i, std::string_view words) const {
-    return tokens_[i].kind == TokenKind::word && words.contains(fmt::format(" {} ", sql::to_lower(at(i))));
+    return tokens_[i].kind == TokenKind::word && at(i - 1) != "." && words.contains(fmt::format(" {} ", sql::to_lower(at(i))));
   }
   void replace(size_t first, size_t end, std::string text) {
     edits_.replace(tokens_[first].offset, tokens_[end - 1].end(), std::move(text));
@@ -196,7 +196,96 @@ class Respeller {
   std::map<std::string_view, size_t> named_;
 };
 
+/// SET ddb.as_of_system_time = -10s, and SET NAMES utf8. `cursor`: behind SET.
+void quote_setting(const SourceText& source, SourceCursor cursor, std::string& out) {
+  if (cursor.token() + 2 != source.tokens().last() || !cursor.is({"NAMES"})) cursor.take_until({"=", "TO"});
+  cursor.take();
+  const std::string_view said = source.trimmed_text({cursor.offset(), source.end()});
+  if (!said.empty() && said.find_first_of("'\"`$( \n") == std::string_view::npos)
+    out.replace(cursor.offset(), said.size(), sql::quote_text(said));
+}
+
+std::string with_stand_ins(const SourceText& source) {
+  std::string out{source.statement()};
+  for (const Token& token : source.tokens())
+    if (token.kind == TokenKind::quoted) out[token.offset] = out[token.end() - 1] = '"';
+  const auto put = [&](Extent part, std::string stand_in) {
+    if (part.begin + stand_in.size() > part.end) return;
+    stand_in.resize(part.end - part.begin, ' ');
+    out.replace(part.begin, stand_in.size(), stand_in);
+  };
+  const auto put_within = [&](Extent part, const char* stand_in) {
+    if (!part.empty() && out[part.begin] == '(') put({part.begin + 1, part.end - 1}, stand_in);
+  };
+  const CommandLayout head = CommandLayout::of(source);
+  SourceCursor first{source}, rest{source, head.object.end};
+  if (first.accept({"BEGIN"})) {
+    if (first.is({"DEFERRED", "IMMEDIATE", "EXCLUSIVE"})) put(first.take(), "");
+  } else if (first.accept({"REINDEX"})) {
+    if (source.tokens().is_any(source.tokens().last() - 1, {"DATABASE", "SYSTEM"})) out += " here";  // as PostgreSQL 16 has it
+  } else if (first.accept({"PREPARE", "DECLARE"})) {
+    put(head.query, "SELECT");
+  } else if (first.accept({"COPY"})) {
+    put_within(first.take(), "SELECT");
+  } else if (first.accept({"EXECUTE"})) {
+    put_within(rest.take(), "1");
+  } else if (first.accept({"SET"})) {
+    quote_setting(source, first, out);
+  } else if (first.accept({"ALTER"})) {
+    if (rest.accept_all({"IN", "DATABASE"})) rest.take_name();
+    if (first.is({"DATABASE", "ROLE", "USER"}) && rest.accept({"SET"})) quote_setting(source, rest, out);
+  } else if (head.kind == "rule") {
+    const RuleLayout rule = RuleLayout::of(source);
+    put(rule.condition, "1"), put(rule.action, "SELECT");
+  } else if (head.kind == "trigger") {
+    put_within(TriggerLayout::of(source).condition, "1");
+  } else if (head.kind == "domain") {
+    for (rest.take_until({"CHECK"}); rest.accept({"CHECK"}); rest.take_until({"CHECK"})) put_within(rest.take(), "1");
+  }
+  return out;
+}
+
 }  // namespace
+
+SqlResult<Tree> respelled_tree(std::string_view statement) {
+  const std::string text = with_stand_ins(SourceText{statement});
+  if (text == statement) return refuse("42601", "syntax error");
+  return Tree::of(text);
+}
+
+static SqlResult<Tree> tree_in_any_spelling(std::string_view text) {
+  auto tree = Tree::of(text);
+  auto other = tree ? SqlResult<Tree>{std::unexpect} : respelled_tree(text);
+  return other ? std::move(other) : std::move(tree);
+}
+
+/// The grammar stops at such a word, or behind it.
+SqlResult<Tree> tree_of_stored_command(std::string& text) {
+  const auto reach = [](const SqlResult<Tree>& tree) {
+    return tree ? SIZE_MAX : tree.error().position.value_or(sql::Position{}).offset;
+  };
+  auto tree = tree_in_any_spelling(text);
+  for (size_t back = 0; !tree && back < 2; ++back) {
+    const Tokens tokens = scan(text);
+    const Token& word = tokens[tokens.index_at(reach(tree)) - back];
+    if (word.kind != TokenKind::word) continue;
+    std::string quoted = std::string{text}.insert(word.end(), "\"").insert(word.offset, "\"");
+    auto again = tree_in_any_spelling(quoted);
+    if (reach(again) > reach(tree) + 2) text = std::move(quoted), tree = std::move(again), back = SIZE_MAX;
+  }
+  return tree;
+}
+
+std::string in_standard_spelling(const SourceText& source) {
+  sql::Edits edits{source.statement()};
+  for (size_t i = 0; i < source.tokens().size(); ++i) {
+    const Token& token = source.tokens()[i];
+    if (source.at(i) == "==") edits.replace(token.offset, token.end(), "= ");
+    if (token.kind == sql::TokenKind::quoted && !source.at(i).starts_with('"'))
+      edits.replace(token.offset, token.end(), sql::quote_name(source.name_at(i)));
+  }
+  return edits.empty() ? std::string{} : edits.apply();
+}
 
 sql::Edits respelled_tokens(std::string_view statement, const sql::Schema& schema) {
   return Respeller{statement}.of_tokens(schema);
@@ -230,7 +319,7 @@ std::unexpected<SqlError> Draft::placed(SqlError error) const {
 }
 
 SqlResult<std::string> in_sqlite(std::string_view statement) {
-  const std::string plain = folded(statement);
+  const std::string plain = with_plain_strings(statement);
   std::string sql = Respeller{plain}.for_sqlite().apply();
   if (!quote_as_names(sql)) return refuse("0A000", "a quoted name with both ` and ] in it is not supported");
   return sql;
