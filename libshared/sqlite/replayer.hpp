@@ -1,26 +1,25 @@
-// Records the statements and results of an open transaction, to replay it after a conflict. The program does not notice a replay
-// whose results are the same.
+// Replays a program's transaction after a conflict. The program does not notice a replay whose results are the same.
 #pragma once
 
-#include <cstdint>
-#include <optional>
-#include <string>
-#include <vector>
+#include <span>
+#include <string_view>
 
 #include "sql/session.hpp"
-#include "sql/session/replay_entries.hpp"
+#include "sql/session/replay_log.hpp"
 #include "sqlite/answer.hpp"
 
 namespace ddb::sqlite {
 
-/// Unlike a session's own ReplayLog, it also replays definitions, failed statements and unfinished queries, and compares digests.
-class History {
+/// It takes the place of the session's own replay, because it must wait for the write lock in between. It also replays definitions,
+/// failed statements and unfinished queries.
+class Replayer {
  public:
-  History() { log_.start(); }
+  Replayer() { log_.start(); }
 
   /// Runs a statement. If a transaction is open then, remembers it with what it answers, unless that is an error that may pass.
+  /// `locks`: as in sql::StatementOptions.
   sql::SqlResult<sql::StatementResult> run(sql::Session& session, std::string_view sql,
-                                           std::span<const sql::Parameter> parameters, Answer& answer);
+                                           std::span<const sql::Parameter> parameters, Answer& answer, env::LockMode locks);
   /// The query of the last run() has given more rows.
   void follow(const Answer& answer);
   /// After the session has lost the transaction. True: it is open again, and as far as it was. False: it is not, since the program has
@@ -28,7 +27,7 @@ class History {
   sql::SqlResult<bool> repeat(sql::Session& session);
   void clear();
   /// The transaction has done something that is no step.
-  void give_up() { log_.clear(), has_last_ = false; }
+  void give_up() { log_.give_up(), forget_since(0); }
   /// The program has not been told what the last run() returned.
   void forget_last();
   /// Nor what any has since there were so many steps.
@@ -40,15 +39,7 @@ class History {
   bool is_immediate() const { return immediate_; }
 
  private:
-  struct Step {
-    std::string sql;
-    std::vector<sql::Parameter> parameters;
-    int64_t last_insert_rowid = 0;  // before it
-    uint64_t digest = 0;
-    std::optional<size_t> rows{};  // of a query that has not ended: only so many are repeated
-  };
-
-  sql::ReplayEntries<Step, 64 << 20> log_;
+  sql::ReplayLog log_{128 << 20};
   bool immediate_ = false;
   bool has_last_ = false;  // the last run() has added a step
 };
