@@ -162,7 +162,7 @@ OwnedRows QueryRunner::explain_parts(const Request& request) {
 
 SqlResult<uint64_t> QueryRunner::read_by_key(ByKey& plan, const Bytes& key, RowSink& sink) {
   Reader& reader = txn_->reader();
-  const auto value = txn_.is_one_statement() && !stack_.is_nested() ? reader.get_now(key) : reader.get(key);
+  const auto value = txn_.is_one_statement() && !stack_.is_nested() ? reader.get_now(key) : reader.get_cells(key, plan.cells());
   if (!value) return errors_.of_store(value.error());
   if (auto goes_on = progress_.check_interrupt(); !goes_on) return std::unexpected(goes_on.error());
   if (!*value) return 0;
