@@ -89,9 +89,13 @@ std::vector<Column> DeclaredColumns::of_view(std::string_view create, bool is_te
 }
 
 std::vector<Column> DeclaredColumns::of_temporary(const std::string& name) {
-  const auto view = texts_of_column(
-      temporary_, "SELECT sql FROM temp.sqlite_schema WHERE type = 'view' AND name COLLATE NOCASE = " + quote_text(name), 0);
-  if (!view.empty()) return of_view(view.front(), true);
+  const auto text_of = [&](const std::string& type) {
+    return texts_of_column(
+        temporary_,
+        "SELECT sql FROM temp.sqlite_schema WHERE type = '" + type + "' AND name COLLATE NOCASE = " + quote_text(name), 0);
+  };
+  if (const auto view = text_of("view"); !view.empty()) return of_view(view.front(), true);
+  if (text_of("table").empty()) return {};  // the PRAGMA would find a stored table's module, without its types
   std::vector<Column> all;
   for (const std::string& own : texts_of_column(temporary_, "PRAGMA temp.table_xinfo(" + quote_name(name) + ")", 1)) {
     const char *type = nullptr, *collation = nullptr;

@@ -138,7 +138,9 @@ std::vector<BugCase> bug_cases() {
       {"OR merges two collations", "SELECT l.id FROM lid l, pot p WHERE p.id = 3 AND (p.color > l.color OR l.color = p.color)",
        "8"},
       {"OR merges two collations", "SELECT count(*) FROM tag, (SELECT 'AB' AS y) WHERE (x >= y AND x) OR (y BETWEEN 1 AND x)",
-       "1", "CREATE @ TABLE tag (x COLLATE NOCASE); CREATE INDEX by_x ON tag (x); INSERT INTO tag VALUES ('a')"},
+       "1",
+       "CREATE @ TABLE tag (x COLLATE NOCASE); CREATE INDEX by_x ON tag (x); INSERT INTO tag VALUES ('a');"
+       "CREATE TEMP TABLE unrelated (a)"},
       {"a subquery converts between 5 and 5.0",
        "WITH q AS MATERIALIZED (SELECT size FROM pot UNION ALL SELECT avg(size) FROM pot) SELECT size / 2 FROM q WHERE size < "
        "'20'",
