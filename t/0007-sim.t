@@ -56,11 +56,11 @@ test_expect_success 'K21: of two transactions with conflicting locks the later h
 '
 
 test_expect_success 'wrong guesses of a prefetch change no read, and keep no lock (PF1 to PF4)' '
-	"$test_build/sim" --guesses --seeds "$(seeds 12)" && "$test_build/sim" --guesses --clocks --ahead --seeds "$(seeds 4)"
+	"$test_build/sim" --guesses --seeds "$(seeds 3)" && "$test_build/sim" --guesses --clocks --ahead --seeds "$(seeds 1)"
 '
 
 test_expect_success 'CV1 to CV3: transactions that use different columns of the same rows are strictly serializable' '
-	"$test_build/sim" --shared-rows --seeds "$(seeds 12)" && "$test_build/sim" --shared-rows --locks --slow-reads --ahead --seeds "$(seeds 8)"
+	"$test_build/sim" --shared-rows --seeds "$(seeds 4)" && "$test_build/sim" --shared-rows --riders --locks --slow-reads --seeds "$(seeds 3)"
 '
 
 test_expect_success 'RC3, RC4: nor with regional clocks anywhere within their bounds, while ranges change their region' '

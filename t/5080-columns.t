@@ -9,8 +9,8 @@ cat >tables.sql <<'END'
 CREATE TABLE item (id int PRIMARY KEY, code int UNIQUE, kind int, a int, b int, other int, doubled int GENERATED ALWAYS AS (2 * a) STORED);
 CREATE INDEX ON item (kind);
 INSERT INTO item SELECT i, i, i, 0, 0, 0 FROM generate_series(1, 9) i;
-CREATE TABLE tally (n int);
-INSERT INTO tally VALUES (0);
+CREATE TABLE tally (id int PRIMARY KEY, n int);
+INSERT INTO tally VALUES (1, 0);
 CREATE TABLE sale (item int REFERENCES item, price int);
 CREATE FUNCTION priced() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN SELECT a INTO NEW.price FROM item WHERE id = NEW.item; RETURN NEW; END';
 CREATE TRIGGER priced BEFORE INSERT ON sale FOR EACH ROW EXECUTE FUNCTION priced();

@@ -113,6 +113,23 @@ std::span<const NewestVersion> known_unlocked(const CommitContext& context) {
 /// The result of an attempt that has missed. Nobody receives it.
 Error missed() { return {Code::try_again, "rows are being read from the disk", {}, {}}; }
 
+/// Since when the rows of a request have to be unchanged (P23).
+struct ReadSince {
+  Timestamp oldest;
+  const std::vector<proto::LockProof>& proofs;
+
+  Timestamp of(const Bytes& key) const {
+    for (const proto::LockProof& proof : std::ranges::equal_range(proofs, key, {}, &proto::LockProof::key))
+      if (proof.mode == env::LockMode::none) return std::max(oldest, proof.since);
+    return oldest;
+  }
+  /// Only a whole row and its marks can have a time of their own.
+  Timestamp of(const env::KeySpan& span) const {
+    if (proofs.empty() || span.cells != env::all_cells || span.end.empty()) return oldest;
+    return span.end <= env::shared_lock_of(span.start) + '\0' ? of(span.start) : oldest;
+  }
+};
+
 /// P3 and P5 for one key. `is_new`: it has no version. `known`: its newest version, and it has no lock; may be null.
 Checked<Written> check_key(mvcc::Reader& reader, mvcc::LockReader& locks, mvcc::TimestampCache::Lookups& floors, const env::Write& write,
                            Timestamp read_ts, bool is_new, const NewestVersion* known, const Riders* riders) {
@@ -134,7 +151,7 @@ Checked<Written> check_key(mvcc::Reader& reader, mvcc::LockReader& locks, mvcc::
 
 /// P3 and P5 for all written keys, then the keys that must not exist. `each` gets what each key says.
 Checked<Timestamp> check_written(const CommitContext& context, mvcc::Reader& reader, const std::vector<env::Write>& writes,
-                                 Timestamp read_ts, Timestamp c0, const auto& each) {
+                                 const ReadSince& since, Timestamp c0, const auto& each) {
   Timestamp min_commit_ts = c0;
   const Bytes* exists = nullptr;
   const auto known = known_unlocked(context);
@@ -144,7 +161,7 @@ Checked<Timestamp> check_written(const CommitContext& context, mvcc::Reader& rea
   for (size_t i = 0, ahead = 0; i < writes.size() && ahead < keys_ahead_max; ++i) {
     const env::Write& write = writes[i];
     ahead += context.state.misses() > 0 ? 1 : 0;
-    const auto written = check_key(reader, locks, floors, write, read_ts, are_new, i < known.size() ? &known[i] : nullptr, context.riders);
+    const auto written = check_key(reader, locks, floors, write, since.of(write.key), are_new, i < known.size() ? &known[i] : nullptr, context.riders);
     if (!written) return std::unexpected(written.error());
     if (written->exists && exists == nullptr) exists = &write.key;
     min_commit_ts = std::max(min_commit_ts, written->min_commit_ts);
@@ -153,7 +170,7 @@ Checked<Timestamp> check_written(const CommitContext& context, mvcc::Reader& rea
   if (context.state.misses() > 0) return std::unexpected(missed());  // before the request raises floors against itself
   if (exists == nullptr) return min_commit_ts;
   // P3 has passed: what is live now is live at read_ts. The answer is a read of that (R3).
-  context.floor.raise(*exists, read_ts);
+  context.floor.raise(*exists, since.of(*exists));
   return std::unexpected(Error{Code::exists, fmt::format("key {} exists", to_hex(*exists)), {}, *exists});
 }
 
@@ -261,12 +278,13 @@ Checked<> resume_unchanged(const CommitContext& context, mvcc::Reader& reader, C
 
 /// P4: the spans are read at `at`. `there`: of those of one key. `may_rise`: a later attempt may have a higher `at`.
 Checked<> validate_spans(const CommitContext& context, mvcc::Reader& reader, const std::vector<env::KeySpan>& spans, std::vector<Bytes> there,
-                         const proto::Attempt& own, Timestamp read_ts, Timestamp at, bool may_rise = false) {
+                         const proto::Attempt& own, const ReadSince& since, Timestamp at, bool may_rise = false) {
   std::ranges::sort(there);
-  CellCheck cells{reader, read_ts};
+  CellCheck cells{reader, since.oldest};
   CommitProgress* const progress = context.progress;
   for (size_t i = 0; i < spans.size(); ++i) {
     const env::KeySpan& span = spans[i];
+    const Timestamp read_ts = since.of(span);
     if (DDB_KEEPS("P4.floor")) raise_floor(context.floor, span, at);
     const bool is_next = progress != nullptr && i == progress->valid_spans && context.state.misses() == 0;
     if (!there.empty() && env::is_point(span) && std::ranges::binary_search(there, span.start)) {
@@ -358,13 +376,13 @@ Verdict evaluate_commit(const CommitContext& context, const proto::CommitRequest
 
   CommitCommand command{.attempt = attempt, .commit_ts = std::max(attempt.c0, context.fresh), .writes = {}, .rows = 0};
   const auto min_commit_ts =
-      check_written(context, reader, request.writes, read_ts, attempt.c0, [&](const env::Write&, const Written& one) { command.rows += one.rows; });
+      check_written(context, reader, request.writes, {read_ts, request.proofs}, attempt.c0, [&](const env::Write&, const Written& one) { command.rows += one.rows; });
   if (!min_commit_ts) return min_commit_ts.error();
   if (DDB_KEEPS("P10") && *min_commit_ts > command.commit_ts) return NeedsTimestamp{};
   command.commit_ts = std::max(command.commit_ts, *min_commit_ts);
   if (request.latest && command.commit_ts > request.latest && DDB_KEEPS("SC5"))
     return conflict("the commit came too late for its lease", {});
-  auto valid = validate_spans(context, reader, request.read_spans, request.there, attempt, read_ts, command.commit_ts, true);
+  auto valid = validate_spans(context, reader, request.read_spans, request.there, attempt, {read_ts, request.proofs}, command.commit_ts, true);
   if (!valid) return valid.error();
   command.writes.reserve(request.writes.size());
   for (const env::Write& write : request.writes) command.writes.push_back({write.key, row_of(write)});
@@ -394,14 +412,14 @@ Verdict evaluate_prepare(const CommitContext& context, const proto::PrepareReque
                          .tentative = tentative != nullptr && may_be_tentative(context, request, *tentative)};
   command.writes.reserve(request.writes.size());
   const auto min_commit_ts =
-      check_written(context, reader, request.writes, request.read_ts, attempt.c0, [&](const env::Write& write, const Written& one) {
+      check_written(context, reader, request.writes, {request.read_ts, request.proofs}, attempt.c0, [&](const env::Write& write, const Written& one) {
         command.writes.push_back({write.key, row_of(write), one.rows});
         if (one.newest >= attempt.c0 && DDB_KEEPS("T2")) command.tentative = false;
       });
   if (!min_commit_ts) return min_commit_ts.error();
   if (*min_commit_ts > mvcc::TimestampCache::unknown) return NeedsTimestamp{};
   command.min_commit_ts = *min_commit_ts;
-  auto valid = validate_spans(context, reader, request.read_spans, request.there, attempt, request.read_ts, attempt.c0);  // P5
+  auto valid = validate_spans(context, reader, request.read_spans, request.there, attempt, {request.read_ts, request.proofs}, attempt.c0);  // P5
   if (!valid) return valid.error();
   if (command.tentative && DDB_KEEPS("T2.floor")) context.floor.raise({request.writes.front().key, request.writes.back().key + '\0'}, attempt.c0);
   return CommandBody{std::move(command)};
@@ -410,7 +428,7 @@ Verdict evaluate_prepare(const CommitContext& context, const proto::PrepareReque
 proto::RangeReply evaluate_validate(const CommitContext& context, const proto::ValidateRequest& request) {
   if (auto ok = check_age(context, request.read_ts, request.read_spans.front().start, request.read_spans); !ok) return ok.error();
   mvcc::Reader reader = context.reader(std::min(request.read_ts, request.at));
-  auto valid = validate_spans(context, reader, request.read_spans, request.there, request.attempt, request.read_ts, request.at);
+  auto valid = validate_spans(context, reader, request.read_spans, request.there, request.attempt, {request.read_ts, request.proofs}, request.at);
   if (!valid) return valid.error();
   return proto::Done{};
 }

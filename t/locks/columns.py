@@ -28,7 +28,7 @@ READS = [
 # These depend on the whole row.
 WHOLE_READS = ["SELECT doubled FROM item WHERE id = 2", "SELECT item FROM item WHERE id = 2", "SELECT * FROM item"]
 # A commit in the range of row 2, one in two phases, and one after a refresh.
-ENDS = [f"UPDATE item SET a = a + 1 WHERE id = {row}" for row in (1, 8)] + ["UPDATE tally SET n = n + 1"]
+ENDS = [f"UPDATE item SET a = a + 1 WHERE id = {row}" for row in (1, 8)] + ["UPDATE tally SET n = n + 1 WHERE id = 1"]
 
 
 def commits(reader: Any, writer: Any, read: str, column: str, end: str) -> bool:

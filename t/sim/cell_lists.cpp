@@ -13,7 +13,7 @@ namespace {
 class CellListClient final : public Loop {
  public:
   CellListClient(std::unique_ptr<Client> client, Record& record, SeenLists& seen)
-      : Loop{std::move(client), {.pause_max = 80ms}}, record_{record}, seen_{seen} {}
+      : Loop{std::move(client), {.pause_max = 40ms, .vanish = 0.005}}, record_{record}, seen_{seen} {}
 
  private:
   using Kind = ddb::check::StepKind;
@@ -65,8 +65,10 @@ class CellListClient final : public Loop {
     world().after(world().between(0ms, 5ms), [this] { step(); });
   }
 
+  /// Releases its locks: with so few rows, an abandoned one stops all clients until it expires.
   void give_up() {
     heard(record_, ddb::check::EventType::fail);
+    client().unlock_since({});
     done(false);
   }
 
@@ -79,11 +81,15 @@ class CellListClient final : public Loop {
   }
 
   void read_by_key() {
-    client().coordinator().read_cells(ddb::env::least_cells | ddb::env::cell_bit(cell()));
-    client().read({key()}, [this](const ddb::Result<Client::Values>& values) {
-      values ? found(text_in(values->front().value_or(""), cell())) : give_up();
+    ddb::proto::ReadRequest request;
+    request.keys = {key()};
+    client().read_in_parallel([&](const ddb::txn::ReadRunner& runner) {
+      runner.coordinator.read_cells(ddb::env::least_cells | ddb::env::cell_bit(cell()));
+      runner.await(runner.coordinator.read(key(), request), key(), [this](const ddb::Result<ddb::proto::ReadReply>& reply) {
+        reply ? found(text_in(reply->values.at(0).value_or(""), cell())) : give_up();
+      });
+      runner.coordinator.read_cells(ddb::env::all_cells);
     });
-    client().coordinator().read_cells(ddb::env::all_cells);
   }
 
   void read_by_scan() {
@@ -113,7 +119,7 @@ class CellListClient final : public Loop {
   }
 
   void append() {
-    client().read({key()}, [this](const ddb::Result<Client::Values>& values) {
+    client().lock(key(), ddb::env::LockMode::no_key_update, 50ms, [this](const ddb::Result<Client::Values>& values) {
       if (!values) return give_up();
       ddb::Bytes& row = written_.try_emplace(key(), values->front().value_or("")).first->second;
       std::vector<std::string> texts;

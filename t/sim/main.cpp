@@ -34,7 +34,7 @@ int mutate(sim::SeedsOptions options, const std::string& rule) {
   options.run.columns |= rule.starts_with("CC");
   options.run.locks |= rule.starts_with("K21") || rule.starts_with("K22") || rule == "K23";
   options.run.shared_rows |= rule.starts_with("CV");
-  options.run.guesses |= rule.starts_with("PF");
+  options.run.guesses |= rule.starts_with("PF") || rule == "P23";
   options.run.riders |= rule.starts_with("P18") || rule.starts_with("P19") || rule.starts_with("P20") || rule.starts_with("P22");
   options.run.clocks |= rule.starts_with("RC");
   options.run.false_clocks |= rule == "RC1.ceiling" || rule.starts_with("RC2") || rule.starts_with("RC6") || rule == "RC10";

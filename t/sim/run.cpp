@@ -69,6 +69,8 @@ class Run {
       if (world_.chance(0.6)) mover_->begin();
       if (has_prices() || (options_.ahead && world_.chance(0.7))) foresight_->begin();
       if (has_prices()) splitter_->keep_split(Prices::key);
+      if (options_.shared_rows && options_.seed % 4 != 0)
+        for (const char* const row : {"l1", "l2", "l3"}) splitter_->keep_split(row);
       for (size_t i = 0; options_.riders && i < Ledger::cuts.size(); ++i) splitter_->keep_split(Ledger::cuts[i]);
       for (auto& one : merges_) one->begin();
       for (size_t i = 0; !options_.busy && i < caretakers_.size(); ++i) caretakers_[i]->begin();
@@ -324,8 +326,11 @@ class Run {
     if (make_guest) return start_clients();
     if (options_.shared_rows) {
       for (int i = 0; i < 5; ++i) transactions_.push_back(make_cell_list_client(make_client(), record_, seen_lists_));
+      transactions_.push_back(make_set_client(make_client(), {.pause_max = 400ms}, record_, set_size_));  // it waits for no row
       return start_clients();
     }
+    for (int i = 0; options_.riders && i < 6; ++i) transactions_.push_back(make_ledger_client(make_client(), ledger_, i % 2 == 0));
+    if (options_.riders && options_.seed % 2 == 1 && !has_prices()) return start_clients();
     if (has_prices()) {
       for (int i = 0; i < 5; ++i) transactions_.push_back(make_price_client(make_client(), prices_, i == 0));
       return start_clients();
@@ -343,7 +348,6 @@ class Run {
     for (int i = 0; i < 2; ++i) transactions_.push_back(make_skew_client(make_client(), habits));
     for (int i = 0; i < 2; ++i) transactions_.push_back(make_block_client(make_client(), habits));
     if (options_.alone) return add_clients_without_metadata(habits);
-    for (int i = 0; options_.riders && i < 6; ++i) transactions_.push_back(make_ledger_client(make_client(), ledger_, i % 2 == 0));
     if (options_.feeds) add_feeds(habits);
     for (int i = 0; options_.guesses && i < 4; ++i) transactions_.push_back(make_guessing_client(make_client(), guessed_counters_));
     for (int i = 0; options_.columns && i < 4; ++i) transactions_.push_back(make_column_client(make_client(), habits));

@@ -145,10 +145,10 @@ bool Executor::choose_snapshot(const Plan& plan, const WithParts* with) {
 
 /// P20. A timestamp that is taken late costs up to two round trips more than one that is taken first.
 SqlResult<Outcome> Executor::run_lone(const BoundPlan& bound, RowSink& sink) {
-  constexpr uint8_t fresh_runs_after_miss = 32;
+  constexpr uint8_t fresh_runs_after_miss = 128;
   Plan& plan = *bound.plan;
   if (plan.fresh_runs > 0) --plan.fresh_runs;
-  else txn_->choose_snapshot(env::Snapshot::current);
+  else if (plan.effects.volatility == Volatility::stable) txn_->choose_snapshot(env::Snapshot::current);
   const uint64_t& late = settings_.lock_limits.counts.late_timestamps;
   const uint64_t before = late;
   auto outcome = run_bound(bound, env::LockMode::none, sink);

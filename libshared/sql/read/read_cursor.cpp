@@ -6,12 +6,12 @@
 
 #include "base/assert.hpp"
 #include "codec/archive.hpp"
+#include "codec/selected_cells.hpp"
 #include "env/span.hpp"
 #include "sql/condition/index_expressions.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/read/row_selection.hpp"
 #include "sql/row/second_keys.hpp"
-#include "txn/cell_reads.hpp"
 
 namespace ddb::sql {
 
@@ -70,7 +70,7 @@ Result<void> add_first_pages(Reader& reader, std::vector<KeyPiece>& pieces, Tota
   const auto batch = reader.read_batch(request);
   if (!batch) return std::unexpected(batch.error());
   // Totals are merged in key order, so everything after the first incomplete piece is read again.
-  const env::Cells cells = txn::selected_cells(totals.select);
+  const env::Cells cells = codec::cells_of_selection(totals.select);
   auto piece = pieces.begin();
   auto answer = batch->rows.begin();
   for (const env::SpanResult& result : batch->spans) {
@@ -397,7 +397,15 @@ Result<Bytes> ReadCursor::order_key(size_t i) {
 /// By their keys, or by what an index's entries said these are.
 Result<std::vector<std::optional<Bytes>>> ReadCursor::read_rows(const std::vector<Bytes>& keys) {
   if (keys.size() != 1) return read_columns(keys);
-  if (for_update()) return one(reader().get_locked(keys.front(), lock_mode()));
+  if (for_update()) {
+    auto row = reader().get_locked(keys.front(), lock_mode());
+    // P12 would only check that the row still exists, and this lock lets others update it.
+    if (row && lock_mode() == env::LockMode::key_share && !reader().knows(keys.front())) {
+      page_->some_columns |= !sorts_ && plan_->cells != env::all_cells;
+      reader().note_read(env::with_cells(env::point_span(keys.front()), sorts_ ? env::all_cells : plan_->cells));
+    }
+    return one(std::move(row));
+  }
   if (index_ == nullptr && reads_nothing_else()) return one(reader().get_now(keys.front()));
   if (context_.one_query || sorts_ || plan_->cells == env::all_cells) return one(reader().get(keys.front()));
   page_->some_columns = true;  // CV3: any other column has to be read again
