@@ -40,7 +40,7 @@ class RowTest {
       const Cell a = node.column ? Cell::of(value) : values_[node.first];
       *node.result = node.operation.test(a, node.first == node.last ? a : values_[node.last]);
     }
-    return values_.empty() || values_.back().number != 0;
+    return values_.back().number != 0;
   }
 
  private:
@@ -133,7 +133,9 @@ bool Selector::wants_chunks() const {
   return gathers() ? gathered_ <= chunked_results_max : !selection.condition.empty();
 }
 
-Result<std::optional<BytesView>> Selector::take(BytesView key, BytesView row) { return take(key, row, false); }
+Result<std::optional<BytesView>> Selector::take(BytesView key, BytesView row) {
+  return take(key, row, state_->program.steps.empty());
+}
 
 Result<std::optional<BytesView>> Selector::take(BytesView key, BytesView row, bool has_passed) {
   State& s = *state_;

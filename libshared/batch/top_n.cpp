@@ -60,7 +60,7 @@ void keep_first_rows(const Chunk& chunk, std::span<const SortKey> keys, uint64_t
     std::nth_element(rows.begin(), rows.begin() + static_cast<ptrdiff_t>(limit), rows.end(), is_before);
     rows.resize(limit);
   }
-  std::sort(rows.begin(), rows.end(), is_before);
+  if (!std::is_sorted(rows.begin(), rows.end(), is_before)) std::sort(rows.begin(), rows.end(), is_before);
 }
 
 TopN::TopN(size_t columns, std::vector<SortKey> order, uint64_t limit)

@@ -107,7 +107,8 @@ class Reader::PageWriter {
     const Room room{std::min<size_t>(bounds_.rows_max - rows(), batch::chunk_rows),
                     std::min<size_t>(bounds_.bytes_max - bytes(), batch::chunk_rows * chunked_row_bytes_max)};
     const bool pays = room.rows >= chunked_rows_min && row.size() <= std::min(chunked_row_bytes_max, room.bytes / chunked_rows_min);
-    if (pays && selector_->wants_chunks()) room_ = room;
+    // A row that passes is read a second time, for its cells.
+    if (pays && page_.rows.size() < seen_ / 4 && selector_->wants_chunks()) room_ = room;
     else next_chunk_ = seen_ + chunked_rows_min;
     return room_.rows > 0;
   }

@@ -21,7 +21,7 @@ struct OperatorName {
   std::string operator()(const Aggregate& aggregate) const { return aggregate.calls.empty() ? "distinct" : "aggregate"; }
   std::string operator()(const Append&) const { return "append"; }
   std::string operator()(const OrderCheck&) const { return "check for ties"; }
-  std::string operator()(const TopN&) const { return "top N"; }
+  std::string operator()(const TopN& top) const { return top.count.value ? "sort" : "top N"; }
   std::string operator()(const Join& join) const {
     constexpr std::array kinds{"inner", "left", "semi", "anti", "mark"};
     return fmt::format("{} hash join, builds {}", kinds.at(std::to_underlying(join.kind)), join.builds_left ? "first" : "second");

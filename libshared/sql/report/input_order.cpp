@@ -1,14 +1,21 @@
 #include "sql/report/input_order.hpp"
 
 #include <algorithm>
+#include <map>
+#include <utility>
+#include <vector>
 
 #include "sql/report/operator_tree.hpp"
+#include "sql/row/sqlite_values.hpp"
 
 namespace ddb::sql::report {
 
 namespace {
 
 const TableLoops* loops_over(const Planning& planning, const Scan& scan) {
+  // SQLite loops over the values of such an IN itself, and shows the table an equality.
+  const auto lists_rows = [](const SyntaxNode& node) { return node.is(NodeKind::in) && node[0].unwrapped().is(NodeKind::row); };
+  if (std::ranges::any_of(planning.rewrite.s.tree().nodes(), lists_rows)) return nullptr;
   const auto found = planning.loops.find(scan.table->id);
   return found != planning.loops.end() && found->second.ascends ? &found->second : nullptr;
 }
@@ -50,6 +57,41 @@ const Scan* leading_scan(const Planning& planning, const Operator& tree) {
   return outer != nullptr && is_inner_lookup(planning, *join, tree.inputs[join->builds_left ? 0 : 1], *outer) ? outer : nullptr;
 }
 
+/// Adds the order of each loop that makes the tree's rows, by its position. False: one is not known.
+bool add_loop_orders(const Planning& planning, const Operator& tree, std::map<size_t, std::vector<TopN::Term>>& orders) {
+  const auto* const join = std::get_if<Join>(&tree.action);
+  if (join != nullptr && returns_right_rows(*join) && !add_loop_orders(planning, tree.inputs.back(), orders)) return false;
+  if (join != nullptr || std::holds_alternative<Filter>(tree.action))
+    return add_loop_orders(planning, tree.inputs.front(), orders);
+  const auto* const scan = std::get_if<Scan>(&tree.action);
+  const TableLoops* const loops = scan != nullptr ? loops_over(planning, *scan) : nullptr;
+  if (loops == nullptr || !loops->order || (!loops->order->empty() && orders.contains(loops->first))) return false;
+  for (const KeyColumn& part : *loops->order) {
+    const auto read = std::ranges::find(scan->reads, part.column, &Scan::Read::column);
+    const Column* const column = scan->table->column(part.column);
+    if (read == scan->reads.end() || (column != nullptr && column->generated != Generated::no)) return false;
+    if (part.collation > Collation::decimal || !part.type_order.empty()) return false;
+    orders[loops->first].push_back(
+        {column_scalar(read->id, {.collation = to_lower(collation_name(part.collation))}), part.descending, !part.descending});
+  }
+  return true;
+}
+
+/// Sorts the rows as SQLite's nested loops return them. False: that order is not known.
+bool restore_order(const Planning& planning, Operator& tree) {
+  std::map<size_t, std::vector<TopN::Term>> orders;
+  if (!joins_only_tables(planning) || !add_loop_orders(planning, tree, orders)) return false;
+  TopN all{.count = integer_scalar(UINT32_MAX)};
+  for (const auto& [position, terms] : orders) all.order.insert(all.order.end(), terms.begin(), terms.end());
+  add_top(tree, std::move(all), tree.rows);
+  return true;
+}
+
+bool may_add_floats(const Aggregate::Call& one) {
+  return one.call.function >= batch::AggregateFunction::sum && one.call.function <= batch::AggregateFunction::real_sum &&
+         one.call.argument->traits.form != Form::integer;
+}
+
 }  // namespace
 
 bool keeps_order(const Planning& planning, const Operator& tree, std::span<const Computed> keys) {
@@ -72,7 +114,10 @@ void guard_aggregates(const Planning& planning, Operator& tree) {
   for (Operator& input : tree.inputs) guard_aggregates(planning, input);
   auto* const aggregate = std::get_if<Aggregate>(&tree.action);
   if (aggregate == nullptr) return;
-  if (!keeps_order(planning, tree.inputs.front(), aggregate->keys)) return allow_any_order(*aggregate);
+  Operator& rows = tree.inputs.front();
+  if (!keeps_order(planning, rows, aggregate->keys) &&
+      !(std::ranges::any_of(aggregate->calls, may_add_floats) && restore_order(planning, rows)))
+    return allow_any_order(*aggregate);
   // SQLite shows the keys of the row that has the extreme.
   aggregate->any_order = std::ranges::any_of(aggregate->calls, [](const Aggregate::Call& one) {
     return one.call.function == batch::AggregateFunction::min || one.call.function == batch::AggregateFunction::max;

@@ -11,7 +11,7 @@ namespace ddb::sql::report {
 bool keeps_order(const Planning& planning, const Operator& tree, std::span<const Computed> keys = {});
 /// Makes the aggregate decline unless all orders of its rows give the same result.
 void allow_any_order(Aggregate& aggregate);
-/// Does so for each aggregate of the tree whose input may not keep the order.
+/// Does so for each aggregate of the tree whose input may not keep the order. For a sum of floats, it sorts that input instead if it can.
 void guard_aggregates(const Planning& planning, Operator& tree);
 
 }  // namespace ddb::sql::report

@@ -23,6 +23,17 @@ void add_loop(const Table& table, const ReadPlan& plan, TableLoops& loops) {
   const std::span parts{plan.path.parts};
   for (size_t i = 0; i < parts.size() && !std::ranges::equal(parts.subspan(i), key); ++i)
     if (!plan.fixed(i)) loops.sorted_by.insert(parts[i].column);
+
+  std::vector<KeyColumn> order;
+  for (size_t i = 0; i < parts.size(); ++i)
+    if (!plan.fixed(i)) order.push_back(parts[i]);
+  const bool is_cached = plan.path.kind == KeyPath::Kind::column;  // it is sorted only from its second use on
+  if (is_cached && !order.empty()) loops.order.reset();
+  if (is_cached || (plan.path.kind == KeyPath::Kind::index && !plan.point))
+    for (const KeyColumn& part : key)
+      if (std::ranges::count(parts, part) == 0) order.push_back(part);
+  if (loops.order && loops.first == loops.last) loops.order = std::move(order);
+  else if (loops.order != order || !order.empty()) loops.order.reset();
 }
 
 }  // namespace

@@ -3,7 +3,11 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
+#include <vector>
+
+#include "sql/parse/schema.hpp"
 
 namespace ddb::sql {
 class Query;
@@ -18,6 +22,8 @@ struct TableLoops {
   std::set<uint32_t> sorted_by{};  // Column::id
   size_t first = 0;                // the positions of its loops in SQLite's program, where outer ones come first
   size_t last = 0;
+  /// By which its only loop sorts its rows. Empty: all loops read one row. nullopt: neither is known.
+  std::optional<std::vector<KeyColumn>> order{std::in_place};
 
   bool operator==(const TableLoops&) const = default;
 };

@@ -204,7 +204,7 @@ class SelectPlanner {
   }
 
   /// SQLite raises the first error among the results, also for rows that later drop out of its sorter. So the step computes them if
-  /// it drops or reorders rows (RP9). One row beyond the top shows a tie at its end.
+  /// it drops or reorders rows, or if another query may not read them (RP9). One row beyond the top shows a tie at its end.
   void add_last_operators(Operator& tree, bool is_ordered) {
     if (top_) {
       Conditions checks;
@@ -213,7 +213,7 @@ class SelectPlanner {
       if (!checks.empty()) top_->order.push_back({kernel_scalar(batch::Op::logical_and, std::move(checks))});
       if (!is_ordered) top_->count.sql += " + 1";
       add_top(tree, *top_, *limit_);
-    } else if (!failing_.empty() && (!is_ordered || (groups_ && sorts_by_all_keys()))) {
+    } else if (!failing_.empty() && (!is_ordered || select_.parent->parent != nullptr || (groups_ && sorts_by_all_keys()))) {
       add_fence(tree, Filter::Fence::all, failing_);
     }
     if (!is_ordered)
@@ -307,6 +307,7 @@ Planned<PlannedSelect> plan_select(Planning& planning, const SyntaxNode& select,
     return std::unexpected("it may depend on the rows of another query");
   if (planning.weighs_costs && may_be_read_in_part(planning, select))
     return std::unexpected("another query may need only some of its rows");
+  if (has_fragile_reader(planning, select)) return std::unexpected("a condition of another query may fail");
   if (is_joined_in_order(planning, select)) return std::unexpected("another query shows the order of its join");
   if (names.has_groups(select) || (block.distinct && !names.has_windows(select)))
     if (SelectPlanner of_groups{planning, select, output, true}; of_groups.bind()) return of_groups.build();

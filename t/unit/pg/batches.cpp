@@ -108,16 +108,21 @@ class SqliteClient final : public sql::RowSink {
   std::string said_;
 };
 
-/// Returns how many of the queries have finished in batches.
-uint64_t compare_answers(const std::string& dialect, uint64_t seed, uint64_t queries) {
-  sql::BatchCounts counts;
-  const auto gateway = std::make_shared<test::MemoryGateway>();
+std::shared_ptr<test::MemoryGateway> counting_gateway(sql::BatchCounts& counts) {
+  auto gateway = std::make_shared<test::MemoryGateway>();
   sql::CatalogOptions options;
-  options.now = [&] { return gateway->meta.now(); };
-  options.sleep = [&](Duration time) { gateway->meta.advance(time); };
+  options.now = [&meta = gateway->meta] { return meta.now(); };
+  options.sleep = [&meta = gateway->meta](Duration time) { meta.advance(time); };
   options.batch_counts = &counts;
   gateway->catalog.reset();
   gateway->catalog = sql::Catalog::open(gateway->meta, gateway->kv, options).value();
+  return gateway;
+}
+
+/// Returns how many of the queries have finished in batches.
+uint64_t compare_answers(const std::string& dialect, uint64_t seed, uint64_t queries) {
+  sql::BatchCounts counts;
+  const auto gateway = counting_gateway(counts);
   Talk postgres{gateway, 7, true};
   SqliteClient sqlite{*gateway};
   int64_t parameter = 0;
@@ -164,10 +169,28 @@ void compare_dialect(const std::string& dialect) {
   const uint64_t first = test::setting("DDB_SEED", 1), seeds = test::setting("DDB_BATCH_SEEDS", test::test_size(6, 100));
   uint64_t finished = 0;
   for (uint64_t seed = first; seed < first + seeds; ++seed) finished += compare_answers(dialect, seed, queries);
-  CHECK(finished > seeds * queries / 2);
+  CHECK(finished > seeds * queries * 2 / 5);
 }
 
 TEST_CASE("batches: seeded queries of SQLite answer as without them (BT1, BT2)") { compare_dialect("sqlite"); }
 TEST_CASE("batches: seeded queries of PostgreSQL answer as without them (BT1, BT2)") { compare_dialect("postgresql"); }
+
+TEST_CASE("batches: no function runs for a row that a policy hides (SE14)") {
+  for (const char* const policy : {"k + 0 <> 0", "md5(k::text) <> md5('0')", "k IN (SELECT k FROM shown)"}) {
+    INFO(std::string{policy});
+    sql::BatchCounts counts;
+    Talk talk{counting_gateway(counts), 7, true};
+    REQUIRE_FALSE(talk.sql(fmt::format("CREATE TABLE t (k int); CREATE TABLE shown (k int); INSERT INTO t VALUES (0), (2), (5); "
+                                       "INSERT INTO shown VALUES (2), (5); CREATE ROLE clerk; GRANT ALL ON t, shown TO clerk; "
+                                       "ALTER TABLE t ENABLE ROW LEVEL SECURITY; CREATE POLICY p ON t USING ({})",
+                                       policy))
+                      .contains("\nE "));
+    talk.sql("SET ROLE clerk; SET ddb.batches = force");
+    CHECK(talk.sql("SELECT sum(10 / k) FROM t").contains("D 7\n"));
+    CHECK(talk.sql("SELECT count(*) FROM t WHERE 10 / k > 2").contains("D 1\n"));
+    CHECK(talk.sql("SELECT count(*) FROM t JOIN shown s ON s.k = 10 / t.k").contains("D 2\n"));
+    CHECK(counts.finished == 3);  // a division by zero would have made them decline
+  }
+}
 
 }  // namespace ddb::pg::batch_tests
