@@ -36,7 +36,7 @@ std::optional<env::Lock> PrefetchedRows::lock_to_fetch(const env::KeyGuess& gues
 void PrefetchedRows::note_sent(const proto::ReadRequest& guess) {
   last_request_ = std::max(last_request_, guess.number);
   for (const Bytes& key : guess.keys) {
-    rows_[key] = {.lock = lock_asked_by(guess)};
+    if (Row& row = rows_[key]; row.lock.mode == env::LockMode::none || !row.read_ts) row = {.lock = lock_asked_by(guess)};
     bytes_ += key.size();
   }
 }
@@ -44,9 +44,10 @@ void PrefetchedRows::note_sent(const proto::ReadRequest& guess) {
 void PrefetchedRows::note_reply(const proto::ReadRequest& guess, proto::ReadReply reply, Timestamp read_ts) {
   for (size_t i = 0; i < guess.keys.size(); ++i) {
     Row& row = rows_.at(guess.keys[i]);
-    row.is_busy = i + reply.busy.size() >= guess.keys.size();
+    const bool is_refused = i + reply.busy.size() >= guess.keys.size();
+    row.is_busy = is_refused && !row.read_ts;  // all keys behind a busy one are refused, even if an earlier guess has locked them
     const size_t bytes = reply.values[i] ? reply.values[i]->size() : 0;
-    if (row.is_busy || bytes_ + bytes > prefetched_bytes_max) continue;
+    if (is_refused || bytes_ + bytes > prefetched_bytes_max) continue;
     bytes_ += bytes;
     row.read_ts = newest_ = read_ts;
     row.value = std::move(reply.values[i]);

@@ -53,6 +53,13 @@ def replay() -> None:
     main.run("COMMIT")
 
 
+def commit_after_change(statement: str) -> None:
+    """P23: the second row has changed since the first was read, and the first attempt commits all the same."""
+    main.run("BEGIN ISOLATION LEVEL READ COMMITTED; UPDATE stock SET n = n + 1 WHERE id = 1")
+    other.run("UPDATE stock SET n = n + 1 WHERE id = 2")
+    main.run(f"{with_literals((statement, [2]))}; COMMIT")
+
+
 def counts() -> None:
     step = "UPDATE stock SET n = n + 1 WHERE id ="
     loops = {
@@ -75,6 +82,8 @@ def counts() -> None:
         takes_at_most(4, f"{level}: a new order as a function", lambda: main.run(call))
         for loop, most in loops.items():
             takes_at_most(most, f"{level}: {loop}", lambda: main.run(f"{begin}; {DECLARE} {loop}; END $$; ROLLBACK"))
+    for statement in RAISE, f"{READ} FOR UPDATE":
+        takes_at_most(5, f"{statement} of a changed row", lambda: commit_after_change(statement))
     takes_at_most(12, "a replay of 41 statements", replay)
 
 

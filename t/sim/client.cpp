@@ -184,7 +184,7 @@ void Client::scan_piece(std::shared_ptr<Scan> scan) {
   request.rows_max = 1 + static_cast<uint32_t>(world_.random().below(page_rows_max));
   request.bytes_max = 1 << 20;
   request.select = scan->select;
-  request.parts = scan->select.empty() ? request.rows_max % 3 : 0;  // F15
+  request.parts = scan->select.empty() && lone_query_ != transaction_ ? request.rows_max % 3 : 0;  // F15
   const ddb::Bytes end = request.scan->end;
   read_piece(scan->rest.start, std::move(request), [this, scan, end](ddb::Result<ddb::proto::ReadReply> reply) {
     if (!reply && reply.error().code == ddb::Code::wrong_range) return scan_piece(scan);

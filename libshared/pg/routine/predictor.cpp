@@ -22,6 +22,7 @@ std::optional<int64_t> guessed_integer(const std::optional<Value>& value) {
 /// An exact conversion would run the checks of domains. Keys are mostly integers and texts, which need none.
 Value roughly_as(const Kind& kind, Value value) {
   const auto* const text = std::get_if<std::string>(&value);
+  if (text != nullptr && kind.type == oid::bpchar) return text->substr(0, text->find_last_not_of(' ') + 1);
   int64_t number = 0;
   if (text == nullptr || !is_integer(kind.type)) return value;
   std::from_chars(text->data(), text->data() + text->size(), number);
