@@ -393,12 +393,13 @@ Compiled ScalarCompiler::compile_aggregate(const SyntaxNode& call, const Resolve
   }
   const auto primitive = [&](AggregateFunction function, const Scalar& term) {
     constexpr int first_compensating_version = 3'043'000;
+    const bool is_of_sqlite = kernel == built_in_kernel(name);
     AggregateCall one = base;
     one.function = function;
     one.argument = term;
     one.compensated = function >= AggregateFunction::sum && function <= AggregateFunction::real_sum &&
-                      sqlite3_libversion_number() >= first_compensating_version && is_built_in(name);
-    one.can_overflow = function == AggregateFunction::sum || (function == AggregateFunction::real_sum && !is_built_in(name));
+                      sqlite3_libversion_number() >= first_compensating_version && is_of_sqlite;
+    one.can_overflow = function == AggregateFunction::sum || (function == AggregateFunction::real_sum && !is_of_sqlite);
     return one;
   };
   const auto aggregate = [&](AggregateFunction function, const Scalar& term) {
