@@ -82,7 +82,16 @@ std::string untyped_first_arm(const BugSite& at) {
 }
 
 bool mixes_types(const BugSite& at) { return !untyped_first_arm(at).empty(); }
-void add_untyped_arm(const BugSite& at, Edits& edits) { edits.insert(at.s.tokens[at.node.token].offset, untyped_first_arm(at)); }
+
+/// As a later arm, VALUES is a subquery with the affinities of its first row.
+void add_untyped_arm(const BugSite& at, Edits& edits) {
+  edits.insert(at.s.tokens[at.node.token].offset, untyped_first_arm(at));
+  for (const SyntaxNode* const arm : at.node.children) {
+    if (!arm->is(NodeKind::values) || arm->children.size() == 1) continue;
+    for (const SyntaxNode* const value : (*arm)[0].children)
+      if (value->unwrapped().is(NodeKind::cast)) at.wrap(*value, "+", "", edits);
+  }
+}
 
 bool is_derived_numeric_cast(const BugSite& at) {
   return !at.is_translated && at.user().is(NodeKind::result) && at.user().parent->parent->is(NodeKind::select) &&

@@ -149,7 +149,9 @@ bool is_left_joined_temporary(const BugSite& at) {
 bool is_subquery_beside_temporary(const BugSite& at) {
   const SyntaxNode* const from = at.node.child(NodeKind::from);
   const SyntaxNode* const own = at.enclosing(NodeKind::subquery);
-  const bool sees_outer_row = own != nullptr && (at.beside(*own).enclosing(NodeKind::subquery) != nullptr);
+  const bool is_source = own != nullptr && own->parent != nullptr && own->parent->is(NodeKind::source);
+  const SyntaxNode* const join = is_source ? join_of(*own->parent) : nullptr;
+  const bool sees_outer_row = join != nullptr && join->keeps_left && at.beside(*own).enclosing(NodeKind::subquery) != nullptr;
   const auto may_be_constant = [&](const SyntaxNode& one) {
     return one.is(NodeKind::subquery) || (sees_outer_row && one.is(NodeKind::column));
   };

@@ -142,10 +142,10 @@ std::vector<BugCase> bug_cases() {
        "CREATE @ TABLE tag (x COLLATE NOCASE); CREATE INDEX by_x ON tag (x); INSERT INTO tag VALUES ('a');"
        "CREATE TEMP TABLE unrelated (a)"},
       {"a subquery converts between 5 and 5.0",
-       "WITH q AS MATERIALIZED (SELECT size FROM pot UNION ALL SELECT avg(size) FROM pot) SELECT size / 2 FROM q WHERE size < "
+       "WITH q AS MATERIALIZED (SELECT size FROM pot UNION ALL SELECT 15.0) SELECT size / 2 FROM q WHERE size < "
        "'20'",
        "5 7.5"},
-      {"a subquery converts between 5 and 5.0", "SELECT column1 / 2 FROM (VALUES (CAST(3 AS REAL)), (5))", "1.5 2"},
+      {"a subquery converts between 5 and 5.0", "SELECT quote(column1) FROM (VALUES (CAST(3 AS REAL)), (5))", "3.0 5"},
       {"a subquery converts between 5 and 5.0",
        "WITH q AS MATERIALIZED (SELECT CAST(5.0 AS NUMERIC) AS n) SELECT n / 2, n IN ('5', 'x') FROM q", "2.5|1"},
       {"a LEFT JOIN clears a subquery",
