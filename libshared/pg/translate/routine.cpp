@@ -10,6 +10,7 @@
 #include "pg/parse/folding.hpp"
 #include "pg/parse/layout.hpp"
 #include "pg/parse/respelling.hpp"
+#include "pg/query/print/printer.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/type_rules.hpp"
 #include "pg/translate/command_words.hpp"
@@ -330,8 +331,13 @@ std::vector<std::string> DropFunctionCommand::Name::views_in(const sql::Schema& 
 }
 
 std::string TriggerCommand::create_text(const std::string& named, bool temporary) const {
-  const std::string event = named == "TRUNCATE" ? "DELETE" : named;
-  const std::string stored = fmt::format("{} on {}, {}", name, table, sql::to_lower(named.substr(0, named.find(' '))));
+  const std::string verb = named.substr(0, named.find(' '));
+  std::string event = verb == "TRUNCATE" ? "DELETE" : verb;
+  for (size_t i = 0; verb == "UPDATE" && i < columns.size(); ++i) {
+    const bool is_plain = queries::sql_name(columns[i]) == columns[i];  // SQLite reserves other words
+    event.append(i == 0 ? " OF " : ", ").append(is_plain ? shown_identifier(columns[i]) : sql::quote_name(columns[i]));
+  }
+  const std::string stored = fmt::format("{} on {}, {}", name, table, sql::to_lower(verb));
   sql::FunctionTrigger body{fit_for_comment(definition)};
   for (const sql::RowReference& one : row_columns(condition))
     body.columns.push_back({condition.substr(one.begin, row_name_size), sql::quote_name(one.column)});

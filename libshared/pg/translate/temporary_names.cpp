@@ -26,6 +26,9 @@ std::string with_temporary_names(std::string_view statement, const Reading& read
                    : has_temporary(reading.schema, stored) && names.relation(space, name) == stored)
       edits.replace(token.offset, token.end(), s.is_identifier(one.token) ? sql::quote_name(stored) : sql::quote_text(stored));
   }
+  const auto renamed = s.head.kind == sql::StatementKind::alter ? sql::DefinitionNames::of(s).renamed_to : std::nullopt;
+  if (renamed && (!edits.empty() || has_temporary(reading.schema, s.own_name(s.head.name))))
+    edits.replace(s.tokens.back().offset, s.tokens.back().end(), sql::quote_name(temporary_name(*renamed)));
   return edits.empty() ? std::string{statement} : edits.apply();
 }
 

@@ -28,7 +28,10 @@ std::vector<RelationName> relation_names(const ParsedStatement& s) {
   if (head.pragma.assigns || (head.kind == StatementKind::analyze && last > 0)) add(s.symbol(last, ")") ? last - 1 : last);
   add_index(head.dml.indexed_clause.first);
   for (const SourceName source : sources_of(s)) add(source.name);
+  for (size_t i = head.name.last; !head.name.empty() && i < last; ++i)
+    if (s.is(i, "REFERENCES")) add(i + 1);  // a reserved word; the tree has no constraints
   for (const SyntaxNode& node : s.tree().nodes()) {
+    if (node.is(NodeKind::target) && head.dml.target.empty() && !s.is(node.parent->token, "DELETE")) add(node.token);
     if (node.is(NodeKind::common_table)) add(node.token);
     if (node.is(NodeKind::source)) add_index(node.token == SyntaxNode::no_token ? node[0].span.last : node.token + 1);
     if (node.is(NodeKind::table_call) && !node.children.empty() && node[0].children.empty() &&
