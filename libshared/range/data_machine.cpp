@@ -22,6 +22,7 @@ namespace {
 
 constexpr uint32_t level_of_riders = 9;       // proto::program_level
 constexpr size_t rider_bytes_max = 16 << 10;  // of its request
+constexpr Duration contended_wait_min = std::chrono::milliseconds{4};  // P21: longer than an outcome takes that is sent at once
 constexpr Duration contention_lasts = std::chrono::seconds{1};
 
 /// OV13: a few floors of records stay, because forgetting one refuses all older attempts of the range (V2).
@@ -152,6 +153,11 @@ proto::Attempt attempt_of(const proto::RangeRequestBody& body) {
                     body);
 }
 
+/// K1.
+Duration lock_patience(const DataOptions& options, const proto::RangeRequestBody& waiter, const proto::Attempt& holder) {
+  return attempt_of(waiter).id <= holder.id ? options.lock_patience_older : options.lock_patience_younger;
+}
+
 }  // namespace
 
 DataMachine::DataMachine(replica::MachineHost& host, const DataOptions& options)
@@ -213,7 +219,7 @@ void DataMachine::apply(LogIndex index, Term term, BytesView bytes, std::optiona
   proto::RangeReply told = reply_to(task->second.request.body, command->body, host_.descriptor());
   if (auto* prepared = std::get_if<proto::PrepareReply>(&told); prepared != nullptr && takes_riders()) {
     prepared->takes_riders = true;
-    prepared->is_contended = row_locks_.waiters() > 0 || host_.now() < contended_until_;
+    prepared->is_contended = row_locks_.waiters() > 0 || latches_.is_awaited(task->first) || host_.now() < contended_until_;
   }
   answer(task->first, task->second, std::move(told));
 }
@@ -711,17 +717,13 @@ void DataMachine::hand_over(TaskId id, Task& task, const proto::LeadRequest& req
 
 /// K1: bounded, and without latches. The older one finds out soon, so of two that wait for each other one yields.
 void DataMachine::await_lock(TaskId id, Task& task, const proto::Locked& locked) {
-  const bool older = attempt_of(task.request.body).id <= locked.attempt.id;
   unlatch(id, task);
   task.confirmed = false;
   if (!task.waits_until) {
-    task.waits_until = host_.now() + (older ? options_.lock_patience_older : options_.lock_patience_younger);
+    task.waits_until = host_.now() + lock_patience(options_, task.request.body, locked.attempt);
   }
   lock_waits_.add(id, locked.keys.front(), *task.waits_until);
-  if (!riders_.has(locked.attempt)) {
-    contended_until_ = host_.now() + contention_lasts;
-    return hasten(locked);
-  }
+  if (!riders_.has(locked.attempt)) return hasten(locked);
   if (riders_.any_waiting()) flush_riders();
   host_.hurry();
 }
@@ -785,6 +787,11 @@ void DataMachine::hold_rider(TaskId id, Task& task, CommandBody command) {
   std::vector<TaskId> waiters;
   const auto* decide = std::get_if<DecideCommand>(&command);
   for (const Bytes& key : decide != nullptr ? decide->keys : std::get<ResolveCommand>(command).keys) lock_waits_.opened(key, waiters);
+  for (const TaskId waiter : waiters) {
+    const Task& waiting = tasks_.at(waiter);
+    const Instant since = *waiting.waits_until - lock_patience(options_, waiting.request.body, attempt_of(task.request.body));
+    if (host_.now() - since >= contended_wait_min) contended_until_ = host_.now() + contention_lasts;
+  }
   const Timestamp commit_ts = riders_.add({id, std::move(command), host_.descriptor().epoch.split}, host_.now() + options_.rider_patience);
   last_commit_ = std::max(last_commit_, commit_ts);
   unlatch(id, task);

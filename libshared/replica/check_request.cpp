@@ -117,7 +117,8 @@ Result<void> check(const std::vector<Bytes>& keys) {
 
 Result<void> check(const std::vector<proto::LockProof>& proofs) {
   for (const proto::LockProof& proof : proofs) {
-    if (proof.mode == env::LockMode::none || proof.mode > env::LockMode::update) return usage("a lock is of an unknown mode");
+    const bool is_known = proof.mode == env::LockMode::none ? static_cast<bool>(proof.since) : proof.mode <= env::LockMode::update;  // P23
+    if (!is_known) return usage("a lock is of an unknown mode");
   }
   if (!std::ranges::is_sorted(proofs, {}, &proto::LockProof::key)) return usage("the locks of a commit are not sorted by key");
   return {};

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/rule.hpp"
+#include "txn/read_times.hpp"
 #include "txn/validation.hpp"
 
 namespace ddb::txn {
@@ -13,7 +14,7 @@ proto::PrepareRequest Attempt::prepare_request(std::vector<env::Write> writes, s
   auto proofs = proofs_in(plan_.proofs, writes, read_spans);
   return {.attempt = plan_.attempt, .anchor = anchor(), .read_ts = plan_.read_ts, .writes = std::move(writes),
           .read_spans = std::move(read_spans), .record = proto::RecordKind::none, .keys = {}, .makes_room = plan_.makes_room,
-          .proofs = std::move(proofs), .keeps_locks = plan_.proofs != nullptr};
+          .proofs = std::move(proofs), .keeps_locks = has_lock_proofs(plan_.proofs)};
 }
 
 /// The anchor's prepare again, of its first key alone: it changes nothing (P6), and is heard. Not before the record is there:

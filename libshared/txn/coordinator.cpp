@@ -12,6 +12,7 @@
 #include "proto/changes.hpp"
 #include "txn/large_attempt.hpp"
 #include "txn/makes_room.hpp"
+#include "txn/read_times.hpp"
 #include "txn/staged_attempt.hpp"
 #include "txn/validation.hpp"
 
@@ -715,7 +716,8 @@ void Coordinator::start_attempt(Timestamp c0) {
   }
   if (!several_ranges_ && fits_one_request()) {
     auto there = existence_reads_in(reads.spans);
-    auto proofs = proofs_in(proofs_.list(), *writes_, reads.spans);
+    const bool has_later_reads = options_.proves_locks && latest_read_ > read_ts;  // P23
+    auto proofs = proofs_in(has_later_reads ? with_read_times(proofs_.list(), *writes_, statements_, read_ts) : proofs_.list(), *writes_, reads.spans);
     request_ = std::make_shared<RangeRequestBody>(
         proto::CommitRequest{.attempt = id_, .read_ts = c0_is_spare_ ? proto::never_read : read_ts, .writes = taken_from(writes_),
                              .read_spans = std::move(reads.spans), .latest = latest, .there = std::move(there),
@@ -774,6 +776,7 @@ std::shared_ptr<Attempt> Coordinator::make_attempt(Timestamp read_ts) {
                          .failed = [this](Error error) { commit_refused(std::move(error)); },
                          .want_timestamp = [this] { want_timestamp(); }};
   if (writes_->size() <= options_.staging_keys_max && fits_one_request()) {
+    if (options_.proves_locks && latest_read_ > read_ts) plan.proofs = with_read_times(plan.proofs, *writes_, statements_, read_ts);
     return std::make_shared<StagedAttempt>(calls_, recovery_, ranges_, std::move(plan), std::move(events));
   }
   return std::make_shared<LargeAttempt>(calls_, recovery_, ranges_, std::move(plan), options_.pieces, std::move(events));

@@ -6,6 +6,7 @@
 
 #include "base/rule.hpp"
 #include "codec/group_key.hpp"
+#include "txn/read_times.hpp"
 
 namespace ddb::txn {
 
@@ -101,7 +102,7 @@ void StagedAttempt::all_prepared() {
   const Timestamp c0 = plan_.attempt.c0;
   if (DDB_KEEPS("P7") && min_commit_ts_ > c0) return events_.want_timestamp();
   commit(c0);
-  if (rides_ && !is_contended_ && plan_.proofs == nullptr)
+  if (rides_ && !is_contended_ && !has_lock_proofs(plan_.proofs))
     calls_.relax();  // proven row locks last until the outcome is known (K7)
   decide(c0);
   if (rides_) resolve_early();

@@ -22,7 +22,7 @@ LedgerEntry ledger_entry(const std::optional<ddb::Bytes>& value) {
 class LedgerClient final : public Loop {
  public:
   LedgerClient(std::unique_ptr<Client> client, Ledger& ledger, bool writes)
-      : Loop{std::move(client), {.pause_max = writes ? 150ms : 40ms, .vanish = 0.1}}, ledger_{ledger}, writes_{writes} {}
+      : Loop{std::move(client), {.pause_max = writes ? 200ms : 20ms}}, ledger_{ledger}, writes_{writes} {}
 
  private:
   void operate() override {
@@ -38,7 +38,7 @@ class LedgerClient final : public Loop {
     client().isolate(world().chance(0.5) ? ddb::env::Isolation::snapshot : ddb::env::Isolation::serializable);
     client().read(keys, [this, keys](const ddb::Result<Client::Values>& values) {
       if (!values) return done(false);
-      world().after(world().between(0ms, 30ms), [this, keys, rows = *values] { write(keys, rows); });
+      world().after(world().between(0ms, 80ms), [this, keys, rows = *values] { write(keys, rows); });
     });
   }
 
@@ -58,24 +58,35 @@ class LedgerClient final : public Loop {
     });
   }
 
+  /// Most read one row: the floors that wide ones raise would hide a missing open floor.
   void query() {
-    const bool reads_all = world().chance(0.6);
-    const ddb::env::KeySpan span{Ledger::keys[reads_all ? 0 : world().random().below(Ledger::keys.size())], "q9"};
+    acknowledged_ = world().acknowledged;
     client().read_current();
-    client().scan(span,
-                  [this, reads_all, after = world().acknowledged](const ddb::Result<std::vector<ddb::env::KeyValue>>& rows) {
-                    if (!rows) return done(false);
-                    int64_t sum = 0;
-                    for (const auto& [key, value] : *rows) {
-                      const LedgerEntry entry = ledger_entry(value);
-                      Ledger::Row& row = ledger_.rows[key];
-                      sum += entry.balance;
-                      row.seen_after[entry.stamp] = std::max(row.seen_after[entry.stamp], after);
-                      check_order(row, entry.stamp);
-                    }
-                    require(sum == 0 || !reads_all, "a lone query has seen half of a transfer");
-                    done(true);
-                  });
+    const ddb::Bytes key = Ledger::keys[1 + world().random().below(Ledger::keys.size() - 1)];
+    if (world().chance(0.8)) return add_up({key, key + "z"}, [this](int64_t) { done(true); });
+    add_up({"q0", key}, [this, key](int64_t first) {
+      world().after(world().between(0ms, 150ms), [this, key, first] {
+        add_up({key, "qz"}, [this, first](int64_t second) {
+          require(first + second == 0, "a lone query has seen half of a transfer");
+          done(true);
+        });
+      });
+    });
+  }
+
+  void add_up(const ddb::env::KeySpan& span, const std::function<void(int64_t)>& then) {
+    client().scan(span, [this, then](const ddb::Result<std::vector<ddb::env::KeyValue>>& rows) {
+      if (!rows) return done(false);
+      int64_t sum = 0;
+      for (const auto& [key, value] : *rows) {
+        const LedgerEntry entry = ledger_entry(value);
+        Ledger::Row& row = ledger_.rows[key];
+        sum += entry.balance;
+        row.seen_after[entry.stamp] = std::max(row.seen_after[entry.stamp], acknowledged_);
+        check_order(row, entry.stamp);
+      }
+      then(sum);
+    });
   }
 
   /// A query comes after all that was acknowledged before it, and before the writes that it has not seen.
@@ -87,6 +98,7 @@ class LedgerClient final : public Loop {
 
   Ledger& ledger_;
   const bool writes_;
+  ddb::Timestamp acknowledged_;  // when the query began
 };
 
 }  // namespace

@@ -11,8 +11,8 @@ namespace sim {
 
 /// What the clients know of their rows. Each row has a balance, and a stamp that no other write has.
 struct Ledger {
-  static constexpr std::array keys{"q0", "q1", "q2", "q3", "q4", "q5"};
-  static constexpr std::array cuts{"q2", "q4"};
+  static constexpr std::array keys{"q0", "q1", "q2", "q3", "q4", "q5", "q6", "q7", "q8", "q9"};
+  static constexpr std::array cuts{"q2", "q4", "q7"};
 
   struct Row {
     std::map<uint64_t, ddb::Timestamp> replaced_at;  // by stamp: the acknowledged commit that has overwritten it
