@@ -203,19 +203,21 @@ class ByKeyCompiler {
     return prepare(form_.expressions, reads_row_ ? list + from_row(scope_.label) : list);
   }
 
-  /// As in SQLite, an UPDATE evaluates only those that name an assigned column.
+  /// As in SQLite, an UPDATE evaluates only those that name an assigned column. Only the text of the stage compares decimals as numbers.
   bool prepare_checks() {
+    if (descriptor_of(table_).checks.empty()) return true;
+    const TableDescriptor stage = TableDescriptor::decode(table_.stage_sql.front());
     const auto is_assigned = [&](const std::string& name) {
       const Column* const column = table_.find_column(name);
       return column != nullptr && !expressions_[table_.position(column->id)].empty();
     };
     std::string failures;
-    for (const TableDescriptor::Check& check : descriptor_of(table_).checks) {
+    for (const TableDescriptor::Check& check : stage.checks) {
       if (!is_plain_check(check.expression)) return false;
       if (s_.head.kind == StatementKind::insert || std::ranges::any_of(check.names, is_assigned))
         failures += fmt::format(" WHEN NOT {} THEN 0", with_postgres_calls_qualified(check.expression));
     }
-    return failures.empty() || prepare(form_.checks, "CASE" + failures + " ELSE 1 END" + from_row(table_.name));
+    return failures.empty() || prepare(form_.checks, "CASE" + failures + " ELSE 1 END" + from_row(stage_name(table_.name)));
   }
 
   /// It means the same in a query. SQLite's date functions do not: they refuse 'now' only in a CHECK.
@@ -224,7 +226,7 @@ class ByKeyCompiler {
     const auto may_read_clock = [&](const SyntaxNode& node) {
       return calls_any(check, node, {"date", "time", "datetime", "julianday", "unixepoch", "strftime", "timediff"});
     };
-    return needs_only_row({check, table_, table_.name}, check.all()) && !has_effects(check, check.all()) &&
+    return needs_only_row({check, table_, stage_name(table_.name)}, check.all()) && !has_effects(check, check.all()) &&
            !check.tree().may_have(check.all(), may_read_clock) && can_evaluate(table_, expression);
   }
 
