@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "sql/access/password.hpp"
-#include "sql/parse/access.hpp"
 
 namespace ddb::gateway {
 

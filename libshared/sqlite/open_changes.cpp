@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "sql/parse/head.hpp"
-#include "sql/parse/node_search.hpp"
 #include "sqlite/connection.hpp"
 
 namespace ddb::sqlite {
@@ -15,7 +14,9 @@ constexpr int held_attempts_max = 40;  // each one that fails is another transac
 
 bool has_subquery(const Statement& statement) {
   const sql::ParsedStatement parsed = sql::parse_statement(statement.sql);
-  return sql::may_have(parsed, parsed.all(), sql::NodeKind::select);
+  for (size_t i = 0; i < parsed.tokens.size(); ++i)
+    if (parsed.is(i, "SELECT")) return true;
+  return false;
 }
 
 sql::SqlResult<sql::StatementResult> run_in_session(const Statement& statement, Answer& answer) {

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -10,7 +9,6 @@
 
 #include "gateway/open_database.hpp"
 #include "gateway/writers.hpp"
-#include "sql/numbering/row_ids.hpp"
 #include "sqlite/prefetch.hpp"
 
 namespace ddb::sqlite {
@@ -26,10 +24,9 @@ struct SharedDatabase {
   WriteLock* holder = nullptr;  // of the write lock, if that is in this process
   std::set<const WriteLock*> lenders{};
   std::thread::id first_writer{};
-  bool has_other_writers = false;                           // threads besides the first
-  std::set<uint64_t> begins_readers{};                      // digests of first queries whose last transaction did not write
-  std::set<std::string> reported_paths{};                   // of copied stubs
-  std::map<uint64_t, sql::RowIds::Demand> rowid_demands{};  // of recent turns, by a digest of their first statement
+  bool has_other_writers = false;          // threads besides the first
+  std::set<uint64_t> begins_readers{};     // digests of first queries whose last transaction did not write
+  std::set<std::string> reported_paths{};  // of copied stubs
   KnownReads known_reads{};
   TableCopies tables{};
 };

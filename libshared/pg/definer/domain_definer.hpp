@@ -19,7 +19,6 @@ class DomainDefiner : public Definer {
 
  private:
   void change_rules(const std::string& table, const define::DomainRules& before);
-  void check_parts_again(const std::string& table, define::DomainRules rules);
 };
 
 }  // namespace ddb::pg

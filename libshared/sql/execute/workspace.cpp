@@ -46,9 +46,7 @@ Workspace::Workspace(Catalog& catalog, const SessionOptions& options, HiddenName
       tables_{db(), std::move(hidden)},
       planner_{db(), stages_, temporary_, triggers_, options},
       optimizer_{db(), tables_, temporary_, catalog.statistics()},
-      internal_plans_{db(), planner_, tables_} {
-  sequences_.drawn().is_strict = options.is_strict;
-}
+      internal_plans_{db(), planner_, tables_} {}
 
 Result<void> Workspace::open() {
   // Each change on a stage copies its pages to the journal and back.

@@ -8,10 +8,8 @@ struct sqlite3;
 
 namespace ddb::sql {
 
-struct ExpressionUses;
-
 void add_hashes(sqlite3* db);
-/// Whether these expressions call one of them.
-bool calls_hash(const ExpressionUses& uses);
+/// Whether an SQL text calls one of them.
+bool calls_hash(std::string_view sql);
 
 }  // namespace ddb::sql

@@ -13,7 +13,6 @@
 #include "base/result.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/rows.hpp"
-#include "sql/schema_text/stated_identities.hpp"
 
 struct sqlite3;
 
@@ -39,7 +38,7 @@ class ShadowCatalog {
   /// CREATE TABLE AS makes the table alone; its rows are the caller's to insert.
   /// `samples`: one real row each of tables that have rows, by name; they are there while the statement runs, so that SQLite
   /// refuses what rows forbid.
-  Result<Schema> execute(std::string_view ddl, const std::map<std::string, Row>& samples = {}, const StatedIdentities& stated = {});
+  Result<Schema> execute(std::string_view ddl, const std::map<std::string, Row>& samples = {});
   /// Goes back to the schema before the last execute().
   Result<void> undo();
 
@@ -59,8 +58,7 @@ class ShadowCatalog {
  private:
   struct Impl;
   explicit ShadowCatalog(std::unique_ptr<Impl> impl);
-  Result<Schema> execute_on(const Schema& part, std::string_view ddl, const std::map<std::string, Row>& samples,
-                            const StatedIdentities& stated);
+  Result<Schema> execute_on(const Schema& part, std::string_view ddl, const std::map<std::string, Row>& samples);
 
   std::unique_ptr<Impl> impl_;
 };

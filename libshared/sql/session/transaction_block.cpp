@@ -20,8 +20,7 @@ void TransactionBlock::close() {
   settings_.options.unique_check = unique_check_;
   origin_.reset();
   as_of_ = {};
-  log_.give_up();
-  log_.truncate(0);
+  log_.clear();
   work_.sequences().drawn().record(false);
   postponed_.clear();
 }
