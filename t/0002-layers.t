@@ -106,8 +106,9 @@ is_noticed() {
 }
 
 search='(\.|->)(contains|r?find|starts_with|ends_with)\('
-# sql/schema_text is the parser of stored definitions, and has the module for the old ones.
-parsers='(sql/parse|pg/parse|sql/schema_text)/'
+# sql/schema_text is the parser of stored definitions, and has the module for the old ones. statement_shape is a lexer for both
+# dialects, which makes the fingerprints of the statistics.
+parsers='(sql/parse|pg/parse|sql/schema_text)/|gateway/statement_shape'
 
 # A search in anything for a piece of SQL, or a search for anything but one character in what is named as SQL.
 searches_in_sql() {
@@ -129,13 +130,13 @@ test_expect_success 'a search in SQL text is noticed' '
 		"view.sql.contains(mark)" "to_lower(one.sql()).find(name)" "s.text.ends_with(word)"
 '
 
-# Besides the parsers, those that turn a client's or a stored text into trees and descriptors may cut it into tokens, and so may the
-# tools that read scripts. The single files read literals and names, and no statements.
+# Besides the parsers, sql/schema may cut a definition into tokens, and so may the tools that read scripts. The single files read
+# literals, and no statements.
 runs_of_lexers() {
-	readers='(sql/schema|pg/(type|translate|define)|shell|migrate|move)/'
-	literals='sql/(optimize/key_queries|row/key_literal|text/text_query)|pg/function/functions_(catalog|text)|pg/depend/reprinter'
-	lines_outside "$1" '\<(Lexer\>|(tokenize|first_token|pg::scan)\()' "$parsers|$readers|$literals" | sed -E '\,^tools/ddb-(migrate|bench)/,d'
-	lines_outside "$1" '[^._>[:alnum:]]scan\(' "$parsers|$readers" | sed -n '\,^libshared/pg/,p'
+	readers='(sql/schema|shell|migrate|move)/'
+	literals='sql/(optimize/key_queries|row/key_literal|text/text_query)'
+	lines_outside "$1" '\<(Lexer\>|(tokenize|pg::scan)\()' "$parsers|$readers|$literals|pg/" | sed -E '\,^tools/ddb-(migrate|bench)/,d'
+	lines_outside "$1" 'sql::(Lexer|tokenize)|[^._>[:alnum:]]scan\(' "$parsers" | sed -n '\,^libshared/pg/,p'
 }
 
 test_expect_success 'what binds, plans or runs a statement runs no lexer' '
@@ -147,22 +148,17 @@ test_expect_success 'a loop over tokens is noticed' '
 	is_noticed runs_of_lexers pg/execute/x.cpp "for (auto token : scan(text))" "sql::Lexer lexer{text};" "sql::tokenize(text)"
 '
 
-# In the PostgreSQL layer and in the checks of rights, each file that walks over tokens is listed, under its reason.
+# These read scripts, also in the dialects of other databases.
+readers_of_scripts='(libshared/(shell|migrate|move)|tools/ddb-(migrate|bench))/'
+
+# Facts and places come from trees, layouts and descriptors.
 walks_over_tokens() {
-	reads_no_tree='pg/translate/(command_words|definition_heads|folding|query_reader|respelling|temporary_names)'
-	reads_no_tree="$reads_no_tree|pg/define/(query_commands|read_command|read_definition|routine_options|statement|targets)|sql/access/statement"
-	reads_values='pg/type/(defaults|json_path_parse|namespaces|types)|pg/function/functions_(catalog|text)|pg/catalog/access'
-	edits_source='pg/translate/(binding|definition_source|domain|expression_words|printing|routine|view_source)'
-	edits_source="$edits_source|pg/define/(long_names|names|stored_expression|text)|pg/depend/reprinter"
-	reads_stored='pg/define/(checked_change|partition_table|retranslation|table_elements)|pg/catalog/catalog_routines'
-	reads_stored="$reads_stored|pg/definer/(object|policy|relation|routine)_definer|pg/depend/(earlier_definitions|table_expressions|unbound)"
-	guards='sql/access/(authorizer|harmless_conditions|policies|replacements)'
-	loop='(for|while) \(.*(tokens(\(\)|_)?\.(size|last)\(\)|: ([a-z_.]*tokens(\(\))?\)|scan\())'
-	lines_outside "$1" "$loop|\\<(find_word|Lexer|tokenize)\\>|[.]contains\\([a-z_]*[.]all\\(" \
-		"$parsers|($reads_no_tree|$reads_values|$edits_source|$reads_stored|$guards)[.]" | sed -En '\,^libshared/(pg|sql/access)/,p'
+	loop='(for|while) \(.*(tokens(\(\)|_)?\.(size|last|is|is_any)\(|(Token|auto)&? [a-z_]* : [a-z_.]*tokens(\(\)|_)?\)|< [a-z_.]*[.]last;|next_outside|\<s_?\.(is|is_any|symbol)\([^.>,]*,|\.word\()'
+	searches='ranges::(find|count|search|any_of|all_of|none_of)[a-z_]*\([a-z_.]*tokens(\(\)|_)?,|\<(find_word|SourceCursor|TokenCursor)\>|\<tokenize\(|\<s_?[.](contains|find)\([^"]*, [{"]|[.]contains\([a-z_]*[.]all\('
+	lines_outside "$1" "$loop|$searches" "$parsers" | sed -E "\\,^$readers_of_scripts,d"
 }
 
-test_expect_success 'no further file walks over tokens' '
+test_expect_success 'only the parsers walk over tokens' '
 	walks_over_tokens "$top" >found &&
 	test_cmp /dev/null found
 '
@@ -170,17 +166,17 @@ test_expect_success 'no further file walks over tokens' '
 test_expect_success 'a walk is noticed, also in a reader of definitions and over a parsed statement' '
 	for place in pg/define/x.cpp sql/access/x.cpp; do
 		is_noticed walks_over_tokens $place "for (size_t i = 1; i < s.tokens.size(); ++i)" "for (const Token& token : tokens) {" \
-			"sql::Lexer{sql}.next()" "find_word(s, span, word)" "s.contains(s.all(), word)" || return 1
+			"while (!s.is(i, word)) ++i;" "std::ranges::count(text.tokens(), word)" "SourceCursor cursor{text};" \
+			"find_word(s, span, word)" "s.contains(s.all(), word)" || return 1
 	done
 '
 
-# The listed files only pass by texts that need no closer look.
 guesses_from_text() {
-	filters='pg/(catalog/constraints|define/partition_table|definer/(routine|type)_definer|depend/dependencies|query/tree/table_functions)[.]'
 	{
-		lines_outside "$1" '\<may_(have_)?name\(' "$parsers|$filters"
-		lines_outside "$1" "${search}[a-z_:]*_mark\\)|default_sql$search|quote_text\\((sql::)?unquote\\(.*\\) ==|[!=]= \"CHECK \\(" "$parsers"
-	} | sed -En '\,^libshared/(pg|sql/access)/,p'
+		lines_outside "$1" '\<may_(have_)?name\(' "$parsers"
+		lines_outside "$1" "${search}[a-z_:]*_mark\\)" "$parsers" | sed -En '\,^libshared/(pg|sql/access)/,p' # others mark keys, plans and values
+		lines_outside "$1" "default_sql$search|quote_text\\((sql::)?unquote\\(.*\\) ==|[!=]= \"CHECK \\(" "$parsers"
+	} | sed -E "\\,^$readers_of_scripts,d"
 }
 
 test_expect_success 'no fact is guessed from a word, a mark or the shape of a text' '
@@ -191,6 +187,21 @@ test_expect_success 'no fact is guessed from a word, a mark or the shape of a te
 test_expect_success 'such a guess is noticed' '
 	is_noticed guesses_from_text pg/routine/x.cpp "asks = sql::may_name(body, word);" "rest.starts_with(locked_mark)" \
 		"column.default_sql.starts_with(quote)" "sql::quote_text(sql::unquote(x)) == x" "one.text != \"CHECK (\" + shown"
+'
+
+# twin_names resolves the names that clients type, and SQLite keeps temporary triggers without records.
+derived_identities() {
+	lines_outside "$1" '\<(implied_(place|schema|kind|identity)|twin_marks)\>' \
+		'sql/(schema_text/(identities|stored_names|old_definitions|object_descriptor)|schema/twin_names|write/program_triggers)[.]'
+}
+
+test_expect_success 'only the readers of stored definitions derive an identity from a name' '
+	derived_identities "$top" >found &&
+	test_cmp /dev/null found
+'
+
+test_expect_success 'a derived identity is noticed' '
+	is_noticed derived_identities pg/define/x.cpp "sql::implied_place(schema, name)"
 '
 
 # The messages of SCRAM are no errors, and a node only avoids naming a directory twice.

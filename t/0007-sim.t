@@ -45,9 +45,22 @@ test_expect_success 'cached columns equal their rows (CC1 to CC7)' '
 	"$test_build/sim" --columns --seeds "$(seeds 16)" && "$test_build/sim" --columns --slow-reads --ahead --seeds "$(seeds 8)"
 '
 
+test_expect_success 'P18 to P22: riders lose no write, and lone queries are in order of real time' '
+	"$test_build/sim" --riders --seeds "$(seeds 24)" && "$test_build/sim" --riders --locks --clocks --slow-reads --seeds "$(seeds 8)" &&
+	"$test_build/sim" --riders --ahead --feeds --seeds "$(seeds 8)"
+'
+
 test_expect_success 'K21: of two transactions with conflicting locks the later has seen the earlier, however locks get lost' '
 	"$test_build/sim" --locks --seeds "$(seeds 24)" && "$test_build/sim" --locks --clocks --slow-reads --seeds "$(seeds 8)" &&
 	"$test_build/sim" --locks --ahead --feeds --seeds "$(seeds 8)"
+'
+
+test_expect_success 'wrong guesses of a prefetch change no read, and keep no lock (PF1 to PF4)' '
+	"$test_build/sim" --guesses --seeds "$(seeds 3)" && "$test_build/sim" --guesses --clocks --ahead --seeds "$(seeds 1)"
+'
+
+test_expect_success 'CV1 to CV3: transactions that use different columns of the same rows are strictly serializable' '
+	"$test_build/sim" --shared-rows --seeds "$(seeds 4)" && "$test_build/sim" --shared-rows --riders --locks --slow-reads --seeds "$(seeds 3)"
 '
 
 test_expect_success 'RC3, RC4: nor with regional clocks anywhere within their bounds, while ranges change their region' '

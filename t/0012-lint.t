@@ -12,7 +12,9 @@ older=':!libshared/sql/schema/foreign_key.cpp :!libshared/sql/execute/plan.cpp :
 	:!libshared/replica/snapshot_sender.cpp :!libshared/sql/read/read_table.cpp :!libshared/pg/parse/scan.hpp :!libshared/pg/protocol/rows.cpp
 	:!libshared/sql/catalog/schema_change.hpp :!libshared/sql/execute/plan.hpp :!libshared/sql/numbering/row_ids.cpp
 	:!libshared/sql/parse/schema.hpp :!libshared/sql/parse/sql_error.cpp :!libshared/sql/parse/sql_error.hpp :!libshared/pg/type/array_binary.cpp
-	:!libshared/sql/schema/shadow_catalog.cpp :!libshared/sql/numbering/sequence.cpp'
+	:!libshared/sql/schema/shadow_catalog.cpp :!libshared/sql/numbering/sequence.cpp
+	:!libshared/sql/numbering/row_ids.hpp :!libshared/sql/parse/schema.cpp :!libshared/sql/row/row_expressions.cpp
+	:!libshared/sql/condition/index_expressions.cpp'
 last=9988946f
 git -C "$top" cat-file -e "$last^{commit}" 2>/dev/null || test_skip_all 'no history: it is not a clone'
 clang_tidy=$(command -v clang-tidy-19) || test_skip_all 'no clang-tidy 19, the first that knows std::expected'

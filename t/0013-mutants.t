@@ -31,13 +31,13 @@ test_expect_success 'no program or library has the code that drops a rule, or ex
 '
 
 # The seed that noticed when the table was made may still do so; else one of the first ones.
-noticed() { # RULE SEED
-	"$test_build/sim" --mutate "$1" --first "$2" --seeds 1 && return
+noticed() { # RULE SEED SIMULATOR
+	"$test_build/$3" --mutate "$1" --first "$2" --seeds 1 && return
 	echo "$1" >>stale
-	"$test_build/sim" --mutate "$1" --seeds "$limit" --jobs 2 >found || return
+	"$test_build/$3" --mutate "$1" --seeds "$limit" --jobs 2 >found || return
 	[ -n "$rewrite" ] || return 0
 	awk -v rule="$1" -v seed="$(sed -n 's/.*found by seed //p' found)" -v quick="$quick" '
-		$1 == rule && $2 == "sim" { $3 = seed; if (seed > quick) $4 = "always" }
+		$1 == rule && $2 ~ /^sim/ { $3 = seed; if (seed > quick) $4 = "always" }
 		{ print }' "$table" >rewritten && cp rewritten "$table"
 }
 
@@ -45,16 +45,16 @@ noticed() { # RULE SEED
 sed '/^#/d; /^$/d' "$table" >rules
 cases_before=$test_count
 while read -r rule by what rest; do
-	if [ "$by" = sim ] && { [ "$what" -le "$quick" ] || [ "$rest" = always ]; }; then
+	if [ "${by%-sql}" = sim ] && { [ "$what" -le "$quick" ] || [ "$rest" = always ]; }; then
 		test_expect_success "$rule: the simulator notices" '
-			noticed "$rule" "$what" 2>/dev/null </dev/null
+			noticed "$rule" "$what" "$by" 2>/dev/null </dev/null
 		'
 	elif [ "$by" = unit ]; then
 		test_expect_success "$rule: a unit test of $what notices" '
 			test -x "$test_build/unit-$what" &&
 			(cd "$top" && ! DDB_MUTATE=$rule "$test_build/unit-$what" --abort-after=1 --test-case="$rest" </dev/null)
 		'
-	elif [ "$by" != sim ]; then
+	elif [ "${by%-sql}" != sim ]; then
 		test_expect_success "$rule: the table names a test" false
 	fi
 done <rules

@@ -40,7 +40,9 @@ test_expect_success 'a dropped one does not exist: nobody gets another for it' '
 
 test_expect_success 'the order of a locale is never ignored in silence' '
 	for options in "LOCALE_PROVIDER icu ICU_LOCALE \"en-US\" LOCALE \"C\"" "LOCALE \"en-US\" LC_COLLATE \"C\" LOCALE_PROVIDER \"ICU\""; do
-		test_expect_code 1 ask postgres "CREATE DATABASE sorted $options" 2>err && grep "ERROR.*locale en-US" err || return
+		test_expect_code 1 ask postgres "SET ddb.strict = on; CREATE DATABASE sorted $options" 2>err && grep "ERROR.*locale en-US" err &&
+			ask postgres "CREATE DATABASE sorted $options" 2>err && grep "WARNING.*locale en-US is ignored" err &&
+			ask postgres "DROP DATABASE sorted" || return
 	done &&
 	for options in "LOCALE_PROVIDER libc LOCALE \"de_DE.UTF-8\"" "LC_COLLATE \"de_DE.UTF-8\" LOCALE \"C\""; do
 		ask postgres "CREATE DATABASE sorted $options" 2>err && grep "WARNING.*locale de_DE.UTF-8 is ignored" err &&

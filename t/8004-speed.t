@@ -15,7 +15,7 @@ test_expect_success 'bad arguments are refused in one line' '
 		"--backup --alone" "--sliced --alone" "--sliced --bulk" "--scale 0.5" "--tpch --scale 0.0" "--queries --scale 1e" \
 		"--sqlite" "--tpch --release HEAD" "--nodes 2" "--nodes 3,,6" "--nodes 3 --tpcc" "--nodes 3 --only (" \
 		"--nodes 3 --cpu-limit 100" "--rate 5" "--cold --size 0" "--cold --only (" "--cold --tpcc" "--cold --rows some" \
-		"--many --scale 0" "--many --only nothing" "--many --tpcc"; do
+		"--many --scale 0" "--many --only nothing" "--many --tpcc" "--delay 1000" "--warm-up 3"; do
 		# shellcheck disable=SC2086  # words on purpose
 		test_expect_code 64 "$speed" $arguments 2>err && test "$(wc -l <err)" = 1 || return 1
 	done
@@ -34,6 +34,12 @@ test_expect_success 'ratios say how many times as fast ddb is, with their spread
 	load 1 ms 50 50 1.00 0.50 2.00 - - - -
 	END
 	test_cmp expected table
+'
+
+test_expect_success 'retries get columns where they are counted' '
+	printf "%s\n" "tpcc 8 per_second ddb 1 100 0 900 2" "tpcc 8 per_second postgresql 1 50 0 50 130" |
+		awk -f "$top/scripts/speed.d/table.awk" -v tsv=yes | cut -f 13- >table &&
+	printf "%s\t%s\n" retries other_retries 2.0 130.0 | test_cmp - table
 '
 
 test_expect_success 'the help needs no server' '"$speed" --help >help && grep -e --tpch help'

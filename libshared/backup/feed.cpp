@@ -169,13 +169,28 @@ class Batch {
     uint64_t table = 0, part = 0;
     if (!codec::take_key_prefix(rest, table, part)) return {};
     for (auto [one, end] = scanned_.equal_range(table); one != end; ++one) {
-      const Source& source = sources_[one->second];
+      Source& source = sources_[one->second];
       if (source.table.rows != part || change.ts <= source.from || change.ts > source.to) continue;  // J2
       has_changes_ = true;
-      return source.changes->add(order_of(change),
-                                 codec::encode(SortedChange{one->second, change.ts, key, change.before, change.after}));
+      const auto add = [&, number = one->second](const Change& told) {
+        return source.changes->add(order_of(told), codec::encode(SortedChange{number, change.ts, key, told.before, told.after}));
+      };
+      if (!changes_primary_key(source, key, change)) return add(change);
+      const auto erased = add({change.key, change.ts, change.before, std::nullopt});
+      return erased ? add({change.key, change.ts, std::nullopt, change.after}) : erased;
     }
     return {};
+  }
+
+  /// J7: consumers know a row by its primary key, also if it is stored by rowid. tell_changes() reports a damaged row.
+  static bool changes_primary_key(Source& source, const Bytes& key, const Change& change) {
+    if (!source.table.has_key_beside_rowid() || !change.before || !change.after) return false;
+    const auto was = source.decoder.decode(key, *change.before);
+    const auto is = source.decoder.decode(key, *change.after);
+    return was && is && std::ranges::any_of(source.table.primary_key, [&](const sql::KeyColumn& part) {
+             const size_t at = source.table.position(part.column);
+             return was->values[at] != is->values[at];
+           });
   }
 
   /// `position` zero: that of each commit.

@@ -37,7 +37,9 @@ std::string add_key_text(const sql::ForeignKey& key) {
   text += "FOREIGN KEY (";
   for (const size_t& column : key.child_columns)
     text += (&column == key.child_columns.data() ? "" : ", ") + sql::quote_name(key.child->columns[column].name);
-  return text + ") " + std::string{s.cut({sql::find_word(s, key.text, "REFERENCES"), key.text.last})};
+  const size_t body = key.text.first + (s.is(key.text.first, "CONSTRAINT") ? 2 : 0);
+  const size_t parent = s.is(body, "FOREIGN") ? sql::skip_parentheses(s, body + 2, key.text.last) : body;
+  return text + ") " + std::string{s.cut({parent, key.text.last})};
 }
 
 /// What one schema has and the next has not.

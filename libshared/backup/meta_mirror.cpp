@@ -142,7 +142,9 @@ Result<void> MetaMirror::resolve(uint64_t database, const Bytes& draft, Timestam
   const auto record = codec::decode<sql::DraftRecord>(stored_draft->second.value);
   const auto before = record ? store.load() : std::unexpected(record.error());
   const auto after = before ? sql::committed_schema(before->schema, *record) : std::unexpected(before.error());
-  const auto saved = after ? store.save(*before, *after, {}) : std::unexpected(after.error());
+  sql::AlsoInMeta also;
+  const auto added = after ? sql::add_defaults_writes(own.get(), record->defaults, also) : std::unexpected(after.error());
+  const auto saved = added ? store.save(*before, *after, {}, also) : std::unexpected(added.error());
   if (!saved) return std::unexpected(saved.error());
   // Only the placement rules of dropped objects are deleted by spans, and no restore takes these.
   std::erase_if(publication.ops, [](const env::MetaOp& op) { return !op.end.empty(); });

@@ -33,12 +33,12 @@ Result<sql::Table> renamed_table(const sql::Schema& saved, sql::Table table, con
   for (sql::Index& index : table.indexes) {
     if (index.sql.empty()) continue;
     const sql::ParsedStatement s = sql::parse_statement(index.sql);
-    const size_t on = sql::find_word(s, {0, s.tokens.size()}, "ON");
-    if (on == 0 || on == s.tokens.size())
+    if (s.head.name.empty() || s.head.on_table.empty())
       return fail(Code::bad_data, "the definition of index " + index.name + " cannot be read");
     index.name = name + "_" + index.name;
     index.identity = {index.identity.kind};
-    index.sql.replace(s.tokens[on - 1].offset, s.tokens[on - 1].size, sql::quote_name(index.name));
+    const sql::Token old = s.tokens[s.head.name.last - 1];
+    index.sql.replace(old.offset, old.size, sql::quote_name(index.name));
   }
   sql::Schema alone;
   alone.next_id = saved.next_id;

@@ -24,12 +24,12 @@
 #include "codec/archive.hpp"
 #include "codec/crc.hpp"
 #include "codec/database_keys.hpp"
-#include "gateway/session_defaults.hpp"
 #include "policy/place_rules.hpp"
 #include "proto/meta_list.hpp"
 #include "sql/catalog/databases.hpp"
 #include "sql/catalog/drafts.hpp"
 #include "sql/catalog/regrouper.hpp"
+#include "sql/catalog/session_defaults.hpp"
 #include "sql/numbering/row_ids.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/schema/group_layout.hpp"
@@ -346,12 +346,12 @@ class Restorer {
       const auto saved = MetaOfDatabase{definitions, target.saved.number}.get().range(listed.name, end);
       if (!saved) return std::unexpected(saved.error());
       ops.push_back({Bytes{listed.name}, std::nullopt, end, {}});
-      if (keeps_roles && listed.name.starts_with(gateway::session_defaults_key)) continue;
+      if (keeps_roles && listed.name.starts_with(sql::session_defaults_key)) continue;
       for (const env::MetaEntry& entry : saved->entries) ops.push_back({entry.key, entry.value, {}, {}});
     }
     if (!keeps_roles) return ops;
     const auto roles = read_roles(connection_.meta());
-    const auto settings = roles ? gateway::restored_defaults(definitions, *roles) : std::unexpected(roles.error());
+    const auto settings = roles ? sql::restored_defaults(definitions, *roles) : std::unexpected(roles.error());
     if (!settings) return std::unexpected(settings.error());
     ops.insert(ops.end(), settings->begin(), settings->end());
     return ops;

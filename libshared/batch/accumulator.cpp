@@ -1,6 +1,7 @@
 #include "batch/accumulator.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <cmath>
 #include <numeric>
 #include <string>
@@ -56,7 +57,10 @@ class CountAccumulator final : public Accumulator {
 class NumberAccumulator final : public Accumulator {
  public:
   explicit NumberAccumulator(const Aggregate& aggregate)
-      : function_{aggregate.function}, compensated_{aggregate.compensated}, expects_reals_{aggregate.expects_reals} {}
+      : function_{aggregate.function},
+        compensated_{aggregate.compensated},
+        expects_reals_{aggregate.expects_reals},
+        any_order_{aggregate.any_order} {}
 
   void resize(uint32_t groups) override { sums_.resize(groups); }
 
@@ -70,11 +74,20 @@ class NumberAccumulator final : public Accumulator {
       add_integers(terms.integers.get(), ids);
       return {};
     }
-    while (floats_.size() < sums_.size()) floats_.push_back({.sum = static_cast<double>(sums_[floats_.size()].integer)});
+    while (floats_.size() < sums_.size()) {
+      const Sum& sum = sums_[floats_.size()];
+      floats_.push_back(
+          {.sum = static_cast<double>(sum.integer), .exactness = sum.has_terms ? Exactness{magnitude_, 1, 2} : Exactness{}});
+    }
     for (uint32_t row = 0; row < ids.size(); ++row) {
       const Cell term = terms.type == Type::real ? Cell::of_real(terms.reals[row]) : terms.cell(row);
       if (!is_number(term.type)) return decline("a term of a sum is no number");
-      add_number(term, sums_[ids[row]], floats_[ids[row]]);
+      Sum& sum = sums_[ids[row]];
+      add_number(term, sum, floats_[ids[row]]);
+      if (!any_order_) continue;
+      // Subtotals hide how large their terms were.
+      const bool is_exact = floats_[ids[row]].exactness.add(term.real()) && expects_reals_;
+      if (!is_exact && (sum.has_reals || function_ != AggregateFunction::sum)) return decline(depends_on_order);
     }
     return {};
   }
@@ -105,10 +118,28 @@ class NumberAccumulator final : public Accumulator {
     bool has_terms = false;
     bool has_reals = false;
   };
+  /// Two terms commute. More add up without rounding if all are multiples of a power of two, and any sum has under 2^53 of these.
+  struct Exactness {
+    double magnitude = 0;
+    double unit = HUGE_VAL;
+    uint64_t terms = 0;
+
+    /// False: the order of the terms so far may matter.
+    bool add(double term) {
+      if (term != 0 && std::isfinite(term)) {
+        const int zeros = std::countr_zero(std::bit_cast<uint64_t>(term) | uint64_t{1} << 52);
+        unit = std::min(unit, std::ldexp(1.0, std::ilogb(term) - 52 + zeros));
+        magnitude += std::abs(term);
+        ++terms;
+      }
+      return terms <= 2 || magnitude < unit * 0x1p53;
+    }
+  };
   struct FloatSum {
     double sum = 0;
     double error = 0;
     double integer_magnitude = 0;
+    Exactness exactness{};
 
     /// Neumaier's variant of Kahan's summation.
     void add_compensated(double term) {
@@ -157,6 +188,7 @@ class NumberAccumulator final : public Accumulator {
   AggregateFunction function_;
   bool compensated_;
   bool expects_reals_;
+  bool any_order_;
   double magnitude_ = 0;  // of all terms of add_integers()
   std::vector<Sum> sums_;
   std::vector<FloatSum> floats_;  // empty while the integers are enough
@@ -251,7 +283,9 @@ class DecimalAccumulator final : public Accumulator {
 class ExtremeAccumulator final : public Accumulator {
  public:
   explicit ExtremeAccumulator(const Aggregate& aggregate)
-      : better_{aggregate.function == AggregateFunction::min ? -1 : 1}, collation_{aggregate.collation} {}
+      : better_{aggregate.function == AggregateFunction::min ? -1 : 1},
+        collation_{aggregate.collation},
+        any_order_{aggregate.any_order} {}
 
   void resize(uint32_t groups) override {
     extremes_.resize(groups);
@@ -266,10 +300,16 @@ class ExtremeAccumulator final : public Accumulator {
       if (best == no_row) met.push_back(ids[row]);
       if (best == no_row || order(row, best) == better_) best = row;
     }
+    if (any_order_ && (!terms.integers || terms.scales))
+      for (uint32_t row = 0; row < ids.size(); ++row)
+        if (const uint32_t best = best_rows_[ids[row]]; order(row, best) == 0 && terms.cell(row) != terms.cell(best))
+          return decline(depends_on_order);
     for (const uint32_t id : met) {
       const Cell term = terms.cell(std::exchange(best_rows_[id], no_row));
       Extreme& extreme = extremes_[id];
-      if (extreme.type != Type::null && compare(term, extreme.cell(), collation_) != better_) continue;
+      const int sign = extreme.type == Type::null ? better_ : compare(term, extreme.cell(), collation_);
+      if (sign == 0 && any_order_ && term.parsed() != extreme.cell().parsed()) return decline(depends_on_order);
+      if (sign != better_) continue;
       text_bytes_ += term.bytes.size() - extreme.bytes.size();
       extreme = {term.type, term.scale, term.number, Bytes{term.bytes}};
     }
@@ -296,6 +336,7 @@ class ExtremeAccumulator final : public Accumulator {
 
   int better_;  // the result of comparing a value with one that it replaces
   codec::Collation collation_;
+  bool any_order_;
   std::vector<Extreme> extremes_;
   Rows best_rows_;  // no_row between calls
   size_t text_bytes_ = 0;

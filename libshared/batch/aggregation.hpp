@@ -36,20 +36,22 @@ struct Aggregate {
   codec::Collation collation = codec::Collation::binary;  // of min, max and DISTINCT
   bool compensated = false;                               // sums of floats carry their rounding errors along, as from SQLite 3.43
   bool expects_reals = false;  // a sum gets no subtotals of its integers: after a REAL, SQLite rounds for each of them
+  bool any_order = false;      // it declines unless all orders of the rows give this result (BT5); `first` then evaluates all
 
   bool operator==(const Aggregate&) const = default;
   static constexpr auto fields() {
     return FieldList<&Aggregate::function, &Aggregate::argument, &Aggregate::filter, &Aggregate::distinct, &Aggregate::collation,
-                     &Aggregate::compensated, &Aggregate::expects_reals>{};
+                     &Aggregate::compensated, &Aggregate::expects_reals, &Aggregate::any_order>{};
   }
 };
 
 struct GroupKey {
   uint32_t expression = 0;
   Equality equality{};
+  bool any_order = false;  // it declines a group whose values are equal but not identical (BT5)
 
   bool operator==(const GroupKey&) const = default;
-  static constexpr auto fields() { return FieldList<&GroupKey::expression, &GroupKey::equality>{}; }
+  static constexpr auto fields() { return FieldList<&GroupKey::expression, &GroupKey::equality, &GroupKey::any_order>{}; }
 };
 
 /// The result has the keys, as in each group's first row, and then the aggregates. Without aggregates this is DISTINCT.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "batch/calendar.hpp"
+#include "batch/small_decimal.hpp"
 #include "batch/wide_decimal.hpp"
 #include "codec/decimal_order.hpp"
 
@@ -10,19 +11,7 @@ namespace ddb::batch {
 
 namespace {
 
-std::string_view print_decimal(const Cell& decimal, TextBuffer& buffer) {
-  char* const end = buffer.data() + buffer.size();
-  char* at = end;
-  uint64_t rest = decimal.number < 0 ? -static_cast<uint64_t>(decimal.number) : decimal.number;
-  for (int written = 0; rest > 0 || written <= decimal.scale; rest /= 10) {
-    *--at = static_cast<char>('0' + rest % 10);
-    if (++written == decimal.scale) *--at = '.';
-  }
-  if (decimal.number < 0) *--at = '-';
-  return {at, end};
-}
-
-/// Accepts only what print_decimal() returns: not "007", "1.", ".5" or "-0".
+/// Accepts only what SmallDecimal::text() returns: not "007", "1.", ".5" or "-0".
 std::optional<Cell> parse_decimal(std::string_view text) {
   const bool is_negative = text.starts_with('-');
   const std::string_view digits = text.substr(is_negative ? 1 : 0);
@@ -68,7 +57,7 @@ Cell Cell::of(const codec::ValueView& value) {
 }
 
 std::string_view Cell::text(TextBuffer& buffer) const {
-  if (type == Type::decimal) return print_decimal(*this, buffer);
+  if (type == Type::decimal) return SmallDecimal{number, scale}.text(buffer);
   return is_moment(type) ? print_moment(*this, buffer) : bytes;
 }
 

@@ -14,6 +14,8 @@ namespace ddb::batch {
 
 /// Code::refused: batches cannot vouch for the answer, so the statement has to run without them (BT2).
 [[gnu::cold]] std::unexpected<Error> decline(std::string_view reason);
+/// The reason of BT5.
+constexpr std::string_view depends_on_order = "the answer may depend on the order of the rows";
 
 /// Not thread-safe. An expression is the position of its last step. Evaluation fails with decline() or with the hook's error.
 class Evaluator {

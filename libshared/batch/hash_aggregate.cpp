@@ -73,28 +73,41 @@ class GroupedTerms {
 struct HashAggregate::State {
   Aggregate aggregate;
   std::unique_ptr<Accumulator> accumulator;
-  std::optional<size_t> column{};  // of its argument among expressions_; without an accumulator, in first_rows_
-  std::optional<KeyTable> seen{};  // for DISTINCT: terms with their groups
+  std::optional<size_t> column{};      // of its argument among expressions_; without an accumulator, in first_rows_
+  std::optional<KeyTable> seen{};      // for DISTINCT: terms with their groups
+  std::optional<KeyTable> variants{};  // the same by identity (BT5)
   ChunkBuffer forwarded{2};
 };
 
 HashAggregate::HashAggregate(Aggregation aggregation, Output output)
     : output_{output}, key_count_{aggregation.keys.size()}, table_{equalities_of(aggregation.keys)} {
-  for (const GroupKey& key : aggregation.keys) expressions_.push_back(key.expression);
+  constexpr Equality identity{.separates_reals = true};
+  for (const GroupKey& key : aggregation.keys) {
+    if (key.any_order) uniform_inputs_.push_back(expressions_.size());
+    expressions_.push_back(key.expression);
+  }
+  uniform_firsts_ = uniform_inputs_;
   for (Aggregate& aggregate : aggregation.aggregates) {
     using enum AggregateFunction;
     // Their subtotals are of integers only, and stay integers.
     if (output == Output::partial && (aggregate.function == total || aggregate.function == real_sum)) aggregate.function = sum;
     State& state = states_.emplace_back(State{aggregate, Accumulator::of(aggregate)});
     if (aggregate.distinct) state.seen.emplace(std::vector<Equality>(key_count_ > 0 ? 2 : 1, Equality{aggregate.collation}));
+    if (aggregate.distinct && aggregate.any_order && aggregate.function != count)
+      state.variants.emplace(std::vector(key_count_ > 0 ? 2 : 1, identity));
     if (!state.accumulator) {
       state.column = key_count_ + first_expressions_.size();
       first_expressions_.push_back(aggregate.argument);
+      if (!aggregate.any_order) continue;
+      uniform_firsts_.push_back(*state.column);
+      uniform_inputs_.push_back(expressions_.size());
+      expressions_.push_back(aggregate.argument);
     } else if (!aggregate.filter && aggregate.function != count_rows) {
       state.column = expressions_.size();
       expressions_.push_back(aggregate.argument);
     }
   }
+  variants_ = KeyTable{std::vector(uniform_inputs_.size() + 1, identity)};
   first_rows_ = ChunkBuffer{key_count_ + first_expressions_.size()};
 }
 
@@ -110,6 +123,7 @@ Result<void> HashAggregate::add(Evaluator& evaluator, const Chunk& chunk, RowSpa
   keys.columns.resize(key_count_);
   auto added = assign_groups(keys);
   if (!added) return std::unexpected(added.error());
+  if (auto uniform = check_uniform(*values, uniform_inputs_); !uniform) return uniform;
   if (!added->empty()) {
     Chunk first = gather(keys, *added);
     for (uint32_t& row : *added) row = rows[row];
@@ -133,10 +147,18 @@ Result<Rows> HashAggregate::assign_groups(const Chunk& keys) {
   Rows added = table_.insert(keys, ids_);
   for (const State& state : states_) {
     if (state.accumulator) state.accumulator->resize(groups());
-    if (state.aggregate.function == AggregateFunction::sole && added.size() < keys.size)
-      return decline("a subquery has several rows");
+    if (state.aggregate.function == AggregateFunction::sole && added.size() < keys.size) return decline(depends_on_order);
   }
   return added;
+}
+
+Result<void> HashAggregate::check_uniform(const Chunk& values, std::span<const size_t> columns) {
+  if (columns.empty()) return {};
+  Chunk tuples{values.size, {vector_of_ids(ids_, groups())}};
+  for (const size_t column : columns) tuples.columns.push_back(values.columns[column]);
+  Rows tuple_ids;
+  variants_.insert(tuples, tuple_ids);
+  return variants_.size() == groups() ? Result<void>{} : decline(depends_on_order);
 }
 
 Result<void> HashAggregate::add_filtered(State& state, Evaluator& evaluator, const Chunk& chunk, RowSpan rows) {
@@ -160,6 +182,7 @@ Result<void> HashAggregate::add_terms(State& state, Vector terms, RowSpan ids) {
     if (key_count_ > 0) pairs.columns.push_back(vector_of_ids(kept.ids, groups()));
     Rows pair_ids;
     kept.keep(state.seen->insert(pairs, pair_ids));
+    if (state.variants && state.variants->insert(pairs, pair_ids).size() != kept.ids.size()) return decline(depends_on_order);
   }
   if (kept.ids.empty()) return {};
   if (output_ == Output::complete || (!state.seen && state.forwarded.size() == 0 && state.accumulator->stays_exact(kept.values)))
@@ -193,7 +216,7 @@ Result<void> HashAggregate::merge_groups(const Chunk& partial) {
     }
   }
   first_rows_.append(gather(first, *added));
-  return {};
+  return check_uniform(first, uniform_firsts_);
 }
 
 Result<void> HashAggregate::merge_terms(State& state, const Chunk& partial) {
@@ -233,10 +256,10 @@ Result<std::vector<Chunk>> HashAggregate::finish() {
 }
 
 size_t HashAggregate::memory_bytes() const {
-  size_t bytes = table_.memory_bytes() + first_rows_.memory_bytes();
+  size_t bytes = table_.memory_bytes() + variants_.memory_bytes() + first_rows_.memory_bytes();
   for (const State& state : states_)
     bytes += (state.accumulator ? state.accumulator->memory_bytes() : 0) + (state.seen ? state.seen->memory_bytes() : 0) +
-             state.forwarded.memory_bytes();
+             (state.variants ? state.variants->memory_bytes() : 0) + state.forwarded.memory_bytes();
   return bytes;
 }
 

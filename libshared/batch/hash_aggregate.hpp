@@ -41,6 +41,7 @@ class HashAggregate {
   struct State;
 
   Result<Rows> assign_groups(const Chunk& keys);
+  Result<void> check_uniform(const Chunk& values, std::span<const size_t> columns);
   Result<void> add_filtered(State& state, Evaluator& evaluator, const Chunk& chunk, RowSpan rows);
   Result<void> add_terms(State& state, Vector terms, RowSpan ids);
   Result<void> merge_groups(const Chunk& partial);
@@ -51,10 +52,13 @@ class HashAggregate {
   std::vector<uint32_t> expressions_;        // that all rows need: the keys, then arguments
   std::vector<uint32_t> first_expressions_;  // the arguments of `first` and `sole`
   KeyTable table_;
-  ChunkBuffer first_rows_{0};  // of each group: the keys, then first_expressions_
-  std::vector<State> states_;  // one for each aggregate
-  Rows ids_;                   // the group of each row of the current chunk
-  Rows merged_ids_;            // the group of each group of the current partial result
+  std::vector<size_t> uniform_inputs_;          // BT5: the positions in expressions_ of what must be identical within a group,
+  std::vector<size_t> uniform_firsts_;          // and in first_rows_
+  KeyTable variants_{std::vector<Equality>{}};  // these values with their groups
+  ChunkBuffer first_rows_{0};                   // of each group: the keys, then first_expressions_
+  std::vector<State> states_;                   // one for each aggregate
+  Rows ids_;                                    // the group of each row of the current chunk
+  Rows merged_ids_;                             // the group of each group of the current partial result
 };
 
 }  // namespace ddb::batch

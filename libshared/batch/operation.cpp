@@ -15,14 +15,23 @@ constexpr size_t concatenated_bytes_max = 1 << 20;
 
 std::optional<Cell> cell_if(bool is_valid, const Cell& cell) { return is_valid ? std::optional{cell} : std::nullopt; }
 
+constexpr unsigned false_bit = 1, true_bit = 2, null_bit = 4;
+
+unsigned truth_bit(const Cell& x) { return x.is_null() ? null_bit : x.number != 0 ? true_bit : false_bit; }
+
+/// `truths`: the bits of all operands.
+Cell combine_truths(Op op, unsigned truths) {
+  const bool is_decided = (truths & (op == Op::logical_or ? true_bit : false_bit)) != 0;
+  return !is_decided && truths >= null_bit ? Cell{} : Cell::of_integer(is_decided != (op == Op::logical_and));
+}
+
 std::optional<Cell> apply_logic(Op op, std::span<const Cell> operands) {
-  bool has_null = false, has_true = false, has_false = false;
+  unsigned truths = 0;
   for (const Cell& x : operands) {
     if (!x.is_null() && !is_number(x.type)) return std::nullopt;
-    (x.is_null() ? has_null : x.real() != 0 ? has_true : has_false) = true;
+    truths |= truth_bit(x.type == Type::real ? Cell::of_integer(x.real() != 0) : x);
   }
-  if (has_null && !(op == Op::logical_or ? has_true : has_false)) return Cell{};
-  return Cell::of_integer(op == Op::logical_or ? has_true : op == Op::logical_and ? !has_false : has_false);
+  return combine_truths(op, truths);
 }
 
 std::optional<Cell> apply_to_reals(Op op, double a, double b) {
@@ -98,7 +107,8 @@ Outcomes Outcomes::of(Op comparison) {
           .greater = comparison == Op::greater || comparison == Op::greater_equal || comparison == Op::not_equal};
 }
 
-Operation::Operation(const Step& step) : op_{step.op}, argument_{step.argument}, values_{*step.cells()} {
+Operation::Operation(const Step& step) : op_{step.op}, outcomes_{Outcomes::of(step.op)}, argument_{step.argument} {
+  if (!step.values.empty()) values_ = *step.cells();
   if (op_ == Op::like) pattern_ = Pattern::compile(values_[0].bytes, values_[1].bytes, static_cast<PatternKind>(argument_));
   if (op_ == Op::in) std::ranges::sort(values_, [&](const Cell& a, const Cell& b) { return compare(a, b, collation()) < 0; });
 }
@@ -114,17 +124,25 @@ std::optional<Cell> Operation::apply(std::span<const Cell> operands) {
   if (op_ == Op::constant) return values_.front();
   const Cell &a = operands.front(), &b = operands.back();
   if (op_ <= Op::logical_not) return apply_logic(op_, operands);
-  if (op_ == Op::is_null) return Cell::of_integer(a.is_null());
-  if (op_ == Op::is) return Cell::of_integer(compare(a, b, collation()) == 0);
-  if (op_ == Op::in) return find_in_list(a);
+  if (op_ <= Op::greater_equal) return test(a, b);
   if (std::ranges::any_of(operands, &Cell::is_null)) return Cell{};
   if (op_ >= Op::like) return on_texts(operands);
   if (op_ >= Op::from_moment) return on_moment(a);
   if (op_ >= Op::to_decimal) return on_decimals(a, b);
   if (op_ >= Op::to_real) return apply_conversion(op_, a);
-  if (is_comparison(op_)) return Cell::of_integer(Outcomes::of(op_).include(compare(a, b, collation())));
   if (a.type == Type::integer && b.type == Type::integer) return on_integers(a.number, b.number);
   return is_number(a.type) && is_number(b.type) ? apply_to_reals(op_, a.real(), b.real()) : std::nullopt;
+}
+
+Cell Operation::test(const Cell& a, const Cell& b) const {
+  if (is_comparison(op_)) {
+    if (a.type == Type::integer && b.type == Type::integer)
+      return Cell::of_integer(a.number < b.number ? outcomes_.less : a.number > b.number ? outcomes_.greater : outcomes_.equal);
+    return a.is_null() || b.is_null() ? Cell{} : Cell::of_integer(outcomes_.include(compare(a, b, collation())));
+  }
+  if (op_ <= Op::logical_not) return combine_truths(op_, truth_bit(a) | truth_bit(b));
+  if (op_ == Op::in) return find_in_list(a);
+  return Cell::of_integer(op_ == Op::is_null ? a.is_null() : compare(a, b, collation()) == 0);
 }
 
 Cell Operation::find_in_list(const Cell& x) const {

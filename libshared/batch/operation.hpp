@@ -42,6 +42,8 @@ class Operation {
   /// For all but column, call, choose and coalesce, which are the evaluator's. The result may borrow from the operands, and
   /// from this object until the next call. nullopt: declined.
   std::optional<Cell> apply(std::span<const Cell> operands);
+  /// The same for a comparison, IN, IS NULL, or logic over their results. None of these declines. `b` repeats an only operand.
+  Cell test(const Cell& a, const Cell& b) const;
 
  private:
   Cell find_in_list(const Cell& x) const;
@@ -51,6 +53,7 @@ class Operation {
   std::optional<Cell> on_texts(std::span<const Cell> operands);
 
   Op op_;
+  Outcomes outcomes_;  // of a comparison
   int64_t argument_;
   std::vector<Cell> values_;  // sorted for IN
   std::optional<Pattern> pattern_;

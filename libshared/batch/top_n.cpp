@@ -51,17 +51,17 @@ class ChunkOrder {
   bool descends_ = false;
 };
 
-/// Keeps the first `limit` of the rows, and sorts them.
-void sort_first_rows(const ChunkOrder& order, Rows& rows, uint64_t limit) {
+}  // namespace
+
+void keep_first_rows(const Chunk& chunk, std::span<const SortKey> keys, uint64_t limit, Rows& rows) {
+  const ChunkOrder order{chunk, keys};
   const auto is_before = [&](uint32_t a, uint32_t b) { return order.is_before(a, b); };
   if (limit < rows.size()) {
     std::nth_element(rows.begin(), rows.begin() + static_cast<ptrdiff_t>(limit), rows.end(), is_before);
     rows.resize(limit);
   }
-  std::sort(rows.begin(), rows.end(), is_before);
+  if (!std::is_sorted(rows.begin(), rows.end(), is_before)) std::sort(rows.begin(), rows.end(), is_before);
 }
-
-}  // namespace
 
 TopN::TopN(size_t columns, std::vector<SortKey> order, uint64_t limit)
     : order_{std::move(order)}, limit_{limit}, kept_{columns} {}
@@ -70,7 +70,7 @@ void TopN::add(const Chunk& chunk) {
   if (limit_ == 0 || chunk.size == 0) return;
   Rows rows = cutoff_.size == 0 ? all_rows(chunk.size) : rows_before_cutoff(chunk);
   if (rows.empty()) return;
-  if (rows.size() > limit_) sort_first_rows({chunk, order_}, rows, limit_);
+  if (rows.size() > limit_) keep_first_rows(chunk, order_, limit_, rows);
   kept_.append(gather(chunk, rows));
   if (kept_.size() / (cutoff_.size == 0 ? 1 : 2) < limit_) return;
   const Chunk first = take_sorted();
@@ -102,7 +102,7 @@ Rows TopN::rows_before_cutoff(const Chunk& chunk) const {
 Chunk TopN::take_sorted() {
   const Chunk all = kept_.take();
   Rows rows = all_rows(all.size);
-  sort_first_rows({all, order_}, rows, limit_);
+  keep_first_rows(all, order_, limit_, rows);
   return gather(all, rows);
 }
 

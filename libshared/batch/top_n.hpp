@@ -22,6 +22,9 @@ struct SortKey {
   }
 };
 
+/// Keeps the first `limit` of these rows of the chunk, and sorts them. The earlier of equal rows wins.
+void keep_first_rows(const Chunk& chunk, std::span<const SortKey> keys, uint64_t limit, Rows& rows);
+
 /// Keeps the first rows of a stable sort, so another TopN merges the results of several. The caller limits memory_bytes().
 class TopN {
  public:

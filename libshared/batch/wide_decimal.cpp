@@ -1,8 +1,9 @@
 #include "batch/wide_decimal.hpp"
 
 #include <algorithm>
-#include <cmath>
 #include <utility>
+
+#include "batch/small_decimal.hpp"
 
 namespace ddb::batch {
 
@@ -28,17 +29,6 @@ int count_digits(WideDecimal::Units magnitude) {
   return at_least + (magnitude >= wide_powers[at_least] ? 1 : 0);
 }
 
-/// The division of two exact doubles rounds as reading the digits does.
-std::optional<WideDecimal> shortest_decimal(double real) {
-  for (int scale = 0; scale <= scale_max; ++scale) {
-    const auto one = static_cast<double>(powers_of_ten[scale]);
-    if (std::abs(real * one) > fixed_units_max) break;
-    const auto units = static_cast<int64_t>(real * one + std::copysign(0.5, real));
-    if (static_cast<double>(units) / one == real) return WideDecimal{units, scale};
-  }
-  return std::nullopt;
-}
-
 /// The exponent and value of a number's first digit to base 10 000.
 std::pair<int, int> leading_group(const WideDecimal& number) {
   const WideDecimal::Units units = wide_magnitude(number.units);
@@ -52,7 +42,8 @@ std::pair<int, int> leading_group(const WideDecimal& number) {
 
 std::optional<WideDecimal> WideDecimal::of(const Cell& cell) {
   if (cell.type == Type::integer || cell.type == Type::decimal) return WideDecimal{cell.number, cell.scale};
-  if (cell.type == Type::real) return shortest_decimal(cell.real());
+  if (const auto small = cell.type == Type::real ? SmallDecimal::of(cell.real()) : std::nullopt)
+    return WideDecimal{small->units, small->scale};
   return cell.type == Type::text ? parse(cell.bytes) : std::nullopt;
 }
 

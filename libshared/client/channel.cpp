@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "client/detour_link.hpp"
+#include "client/request_batcher.hpp"
 #include "codec/archive.hpp"
 #include "proto/disk_notice.hpp"
 
@@ -14,6 +15,7 @@ namespace ddb::client {
 
 namespace {
 
+constexpr uint32_t level_of_batches = 9;  // proto::program_level
 constexpr Instant never = Instant::max();
 constexpr size_t early_bytes_max = 1 << 10;  // SE5: a server takes only small frames before it has read the Hello
 constexpr size_t early_requests_max = 32;
@@ -70,11 +72,14 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
     return {};
   }
 
-  uint64_t add(RangeId range, Bytes&& body, Waiting&& waiting, proto::Errand errand = proto::Errand::goes_on, proto::Queueing queueing = {}) {
+  uint64_t add(RangeId range, Bytes&& body, Waiting&& waiting, proto::Errand errand = proto::Errand::goes_on, proto::Queueing queueing = {},
+               proto::Urgency urgency = proto::Urgency::now) {
     const uint64_t id = ++last_id;
     proto::ClientRequest request{.id = id, .range = range, .body = std::move(body), .errand = errand, .queueing = queueing};
     if (net::PeerLink& to = link_in_use(); to.up()) {
-      to.send(std::move(request));
+      const bool may_batch = urgency != proto::Urgency::now || !batcher.empty();
+      if (may_batch && level >= level_of_batches && &to == link.get()) batcher.add(std::move(request), urgency);
+      else to.send(std::move(request));
       waiting.way = &way_in_use();
     } else {
       waiting.unsent = std::move(request);
@@ -100,6 +105,7 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
     const auto self = shared_from_this();
     way.heard = last_id;
     refusal.reset();
+    level = hello.level;
     if (up) up(hello);
     for (auto& [id, waiting] : waiters)
       if (waiting.unsent) {
@@ -177,6 +183,7 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
   void fail_all(const Way& way, const Error& reason) {
     const auto self = shared_from_this();
     has_failed = true;
+    if (&way == &direct) batcher.clear();
     Waiters failed;
     for (auto it = waiters.begin(); it != waiters.end();) {
       const auto one = it++;
@@ -221,6 +228,7 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
   }
 
   void stop() {
+    batcher.clear();
     detour.reset();
     link.reset();
     timer.cancel();
@@ -244,6 +252,8 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
   Waiters waiters;
   std::unique_ptr<net::PeerLink> link;
   std::optional<DetourLink> detour;  // with `link`
+  std::optional<uint32_t> level;     // of the server's program
+  RequestBatcher batcher{loop, [this](proto::Packet&& packet) { link->send(std::move(packet)); }};
 };
 
 Channel::Channel(net::Loop& loop, const net::Identity& identity, const net::Address& address,
@@ -254,7 +264,8 @@ Channel::Channel(net::Loop& loop, const net::Identity& identity, const net::Addr
 
 Channel::~Channel() { impl_->stop(); }
 
-void Channel::request(RangeId range, Bytes body, Duration timeout, Done<Bytes> done, proto::Errand errand, proto::Queueing queueing, Extend extend) {
+void Channel::request(RangeId range, Bytes body, Duration timeout, Done<Bytes> done, proto::Errand errand, proto::Queueing queueing, Extend extend,
+                      proto::Urgency urgency) {
   if (auto fits = impl_->check(body); !fits) {
     impl_->loop.post([done = std::move(done), error = std::move(fits.error())]() mutable { done(std::unexpected(std::move(error))); });
     return;
@@ -263,7 +274,7 @@ void Channel::request(RangeId range, Bytes body, Duration timeout, Done<Bytes> d
   waiting.done = std::move(done);
   waiting.extend = std::move(extend);
   waiting.deadline = net::Loop::now() + timeout;
-  impl_->add(range, std::move(body), std::move(waiting), errand, queueing);
+  impl_->add(range, std::move(body), std::move(waiting), errand, queueing, urgency);
 }
 
 uint64_t Channel::open_stream(RangeId range, Bytes body, Stream stream) {
@@ -281,6 +292,8 @@ bool Channel::up() const { return impl_->link_in_use().up(); }
 bool Channel::responsive() const { return !impl_->has_failed || up(); }
 const std::optional<Error>& Channel::refusal() const { return impl_->refusal; }
 bool Channel::has_slow_disk(NodeId node) const { return up() && node == impl_->slow_node && net::Loop::now() < impl_->slow_until; }
+bool Channel::has_open_batch() const { return !impl_->batcher.empty(); }
+std::optional<uint32_t> Channel::level() const { return impl_->level; }
 bool Channel::idle() const { return impl_->waiters.empty(); }
 size_t Channel::waiting() const { return impl_->waiters.size(); }
 const net::Address& Channel::address() const { return impl_->address; }

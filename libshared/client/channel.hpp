@@ -41,7 +41,11 @@ class Channel {
   /// Calls back with the body of the reply, or an error after `timeout`, unless `extend` puts that off. A process from which nothing
   /// was heard all that time is hung: the connection is given up, and other requests on it fail as well.
   void request(RangeId range, Bytes body, Duration timeout, Done<Bytes> done, proto::Errand errand = proto::Errand::goes_on,
-               proto::Queueing queueing = {}, Extend extend = {});
+               proto::Queueing queueing = {}, Extend extend = {}, proto::Urgency urgency = proto::Urgency::now);
+  /// P21: requests wait for company, so the next one will share their message.
+  bool has_open_batch() const;
+  /// The process's proto::Hello::level; nullopt: it has never answered.
+  std::optional<uint32_t> level() const;
 
   /// A request with many replies. No time limit. Returns its id, for cancel() and WatchCancelRequest.
   uint64_t open_stream(RangeId range, Bytes body, Stream stream);

@@ -15,6 +15,7 @@ struct ClusterOptions {
   std::function<void(const std::string& line)> warning = {};   // see OracleClientOptions
   std::string locality{};                                      // see RouterOptions
   // K10: row locks outlast their connection. For servers: the locks of a tool or a program are to end at once when it is killed.
+  // Only servers send riders, too (P18): a program may end, or stop its loop, right after a commit.
   bool leases_locks = false;
 };
 

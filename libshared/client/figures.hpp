@@ -10,7 +10,7 @@ class Clock;
 namespace ddb::client {
 
 struct Figures {
-  uint64_t requests = 0;             // to ranges, repetitions and clearing up included
+  uint64_t requests = 0;             // to nodes, repetitions and clearing up included; a batch (P21) is one
   uint64_t requests_misrouted = 0;   // of these, answered by a redirect, or that the range is another now
   uint64_t map_reads = 0;            // of all ranges, from the oracle: no way was known, or the one known was old
   uint64_t timestamp_requests = 0;   // round trips to the oracle for timestamps

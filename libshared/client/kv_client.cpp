@@ -82,9 +82,21 @@ class FiberTxn : public env::KvTxn {
     return !read->empty();
   }
 
+  void read_cells(env::Cells cells) override { txn().read_cells(cells); }
+  void prefetch(const std::vector<env::KeyGuess>& guesses) override {
+    (void)await<void>(scheduler_, [&](Done<void> done) { txn().prefetch(guesses, std::move(done)); });
+  }
+  bool has_prefetched() const override { return txn_ && txn_->has_prefetched(); }
+  void discard_prefetched() override {
+    if (txn_) txn_->discard_prefetched();
+  }
+
   void validate_reads(bool on) override { txn().validate_reads(on); }
   void next_statement(bool again) override { txn().next_statement(again); }
-  void choose_snapshot(env::Snapshot source) override { txn().choose_snapshot(source); }
+  void choose_snapshot(env::Snapshot source) override {
+    is_lone_ = source == env::Snapshot::current;
+    if (txn_ || !is_lone_) txn().choose_snapshot(source);
+  }
   bool reuses_snapshot() const override { return txn_ && txn_->reuses_snapshot(); }
   env::ReadSet read_set() override { return txn().read_set(); }
   void add_reads(env::ReadSet reads) override { txn().add_reads(std::move(reads)); }
@@ -152,12 +164,14 @@ class FiberTxn : public env::KvTxn {
     txn_->lock_timeout(lock_timeout_);
     txn_->run_for(scheduler_.statement);
     if (options_.locks.id) txn_->take_locks(options_.locks);
+    else if (options_.first_ts && !first_) txn_->offer_timestamp(options_.first_ts);
     if (first_) {
       proto::ReadReply reply;  // without the value, which the coordinator does not keep
       reply.values.resize(1);
       reply.read_ts = first_->since;
       txn_->got_now(first_->key, std::move(reply), deadline_from_now(), [](const Result<std::optional<Bytes>>&) {});
     }
+    if (is_lone_) txn_->choose_snapshot(env::Snapshot::current);
     txn_->count_in(options_.counts);
     return *txn_;
   }
@@ -171,6 +185,7 @@ class FiberTxn : public env::KvTxn {
   std::optional<Duration> lock_timeout_;
   std::optional<FirstRead> first_;  // made without txn_
   Timestamp committed_;             // the same
+  bool is_lone_ = false;            // P20
   std::optional<Txn> txn_;
 };
 

@@ -125,6 +125,7 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     proto::Errand errand;
     Instant expires;
     Extend extend;
+    proto::Urgency urgency;
   };
 
   Impl(RangeCache& the_cache, net::Loop& the_loop, const net::Identity& the_identity, const RouterOptions& the_options)
@@ -288,7 +289,7 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     const Duration left = request.deadline - now;
     if (left <= Duration::zero())
       return fail_later(std::move(request), {Code::unavailable, "no time is left to ask " + to_string(target.channel->address()), {}, {}});
-    count(&Figures::requests);
+    if (!target.channel->has_open_batch()) count(&Figures::requests);
     offer_replicas(*target.channel, route, now);
     Bytes encoded = encode_request(route.descriptor.epoch, *request.body);
     // Sent again too early, a large request would only add to what the node has to do.
@@ -296,6 +297,7 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     const Duration timeout = std::min(left, patience + time_for(encoded.size()));
     repeats.sent();
     const proto::Errand errand = request.errand;
+    const proto::Urgency urgency = request.urgency;
     proto::Queueing queueing{.flow = flow_of(request.key, *request.body)};
     if (const auto* read = std::get_if<proto::ReadRequest>(request.body.get()); read != nullptr && !read->update_id) {
       const Duration useful = request.expires > now ? std::min(timeout, request.expires - now) : timeout;
@@ -310,7 +312,7 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
                               learn(range, to.replica, body.has_value(), reply);
                               if (reply) learn_ahead(range, request.near, *reply);
                               answered(std::move(request), std::move(reply), to);
-                            }, errand, queueing, std::move(extend));
+                            }, errand, queueing, std::move(extend), urgency);
   }
 
   void send_to_leader(Request& request, const SentOn& on) {
@@ -397,12 +399,12 @@ Router::Router(RangeCache& cache, net::Loop& loop, const net::Identity& identity
 Router::~Router() = default;
 
 void Router::send(const Bytes& key, std::shared_ptr<const RangeRequestBody> body, uint32_t repeats, Instant deadline,
-                  Done<RangeReply> done, proto::Errand errand, Instant expires, Extend extend) {
+                  Done<RangeReply> done, proto::Errand errand, Instant expires, Extend extend, proto::Urgency urgency) {
   ++impl_->under_way;
   const bool near = is_for_anybody(*body);
   Impl::Request request{
       .key = key, .body = std::move(body), .deadline = deadline, .done = std::move(done), .near = near, .errand = errand,
-      .expires = expires, .extend = std::move(extend)};
+      .expires = expires, .extend = std::move(extend), .urgency = urgency};
   const Duration pause = pause_before(repeats);
   if (pause == Duration::zero()) return impl_->dispatch(std::move(request), true);
   impl_->later.after(std::min(pause, std::max(deadline - net::Loop::now(), Duration{0})),
@@ -423,6 +425,10 @@ bool Router::leads_near(BytesView key) const {
   const auto* address = route != nullptr ? impl_->leader_of(*route) : nullptr;
   const auto round_trip = address != nullptr ? impl_->round_trips.least(*address, net::Loop::now()) : std::nullopt;
   return round_trip && *round_trip <= near_leader_max;
+}
+
+bool Router::has_node_below(uint32_t level) const {
+  return std::ranges::any_of(impl_->channels, [&](const auto& one) { return one.second->level().value_or(level) < level && one.second->up(); });
 }
 
 bool Router::cannot_reach(NodeId node) const {

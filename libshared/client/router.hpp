@@ -36,7 +36,11 @@ class Router {
   /// OV4: after `expires`, the node may answer a read with try_again instead of evaluating it.
   /// OV9: a request that waits for a node's disk is not repeated. If it is a large one, `extend` may give it a new deadline.
   void send(const Bytes& key, std::shared_ptr<const proto::RangeRequestBody> body, uint32_t repeats, Instant deadline,
-            Done<proto::RangeReply> done, proto::Errand errand = proto::Errand::goes_on, Instant expires = Instant::max(), Extend extend = {});
+            Done<proto::RangeReply> done, proto::Errand errand = proto::Errand::goes_on, Instant expires = Instant::max(), Extend extend = {},
+            proto::Urgency urgency = proto::Urgency::now);
+
+  /// Whether a connected node runs a program below this level (UP4).
+  bool has_node_below(uint32_t level) const;
 
   /// The node that is believed to lead the range of `key` has answered within a few milliseconds lately.
   bool leads_near(BytesView key) const;

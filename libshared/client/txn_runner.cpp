@@ -17,11 +17,13 @@ namespace {
 
 using Values = std::vector<std::optional<Bytes>>;
 
+constexpr uint32_t level_of_current_reads = 9;  // proto::program_level
 constexpr int regroupings_max = 16;  // times that ranges may change under one read
 constexpr Duration renew_interval = std::chrono::seconds{1};  // V4: well below what the ranges' patience is
 constexpr Duration postpone_interval = std::chrono::milliseconds{100};  // J3: below the time that a reader waits in a range (K1)
 constexpr Duration keep_interval = std::chrono::seconds{2};   // K10: the same
 constexpr Duration reuse_age_max = std::chrono::seconds{2};   // P16: the older a timestamp, the more reads have to move
+constexpr Duration prefetch_age_max = std::chrono::seconds{1};  // PF3
 constexpr size_t locked_together_max = 1'024;  // keys of one request
 
 struct Get {
@@ -59,10 +61,16 @@ bool is_blocked(const Result<proto::RangeReply>& reply) {
   return std::holds_alternative<proto::GiveWay>(*reply) || std::holds_alternative<proto::Locked>(*reply) || std::holds_alternative<proto::Redirect>(*reply);
 }
 
+/// P21. `has_company`: the transaction sends other requests with it. Reads are not held, because the loop may have much to do first.
+proto::Urgency urgency_of(const txn::Send& wanted, bool has_company) {
+  if (wanted.repeats > 0 || std::holds_alternative<proto::ReadRequest>(*wanted.body)) return proto::Urgency::now;
+  return wanted.is_lazy ? proto::Urgency::lazy : has_company ? proto::Urgency::this_turn : proto::Urgency::now;
+}
+
 txn::Options with_ranges(txn::Options options, ClusterClient& cluster) {
   options.ranges = &cluster.ranges().map();
   options.cache = &cluster.read_cache();
-  options.leases_locks = cluster.options().leases_locks;
+  options.leases_locks = options.sends_riders = cluster.options().leases_locks;
   return options;
 }
 
@@ -95,6 +103,7 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
     if (!std::exchange(watched, true)) cluster.locks().add(*this);
   }
   void look(Instant now) override;
+  bool needs_watch() const { return coordinator.has_locks() || coordinator.is_waiting() || !coordinator.prefetched().empty(); }
 
   void start_clock() {
     deadline = net::Loop::now() + cluster.options().timeout + time_for(longest_request);
@@ -115,7 +124,7 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
   void await_timestamp_above();
   bool give_spare();
   void give_timestamp(Result<Timestamp> ts);
-  void send(txn::Send send);
+  void send(txn::Send wanted, bool has_company);
   void answered(uint64_t token, Result<proto::RangeReply>&& reply);
   uint64_t read(const Bytes& key, proto::ReadRequest request, ReadCallback callback);
   ReadCallback traced(const Bytes& key, ReadCallback callback);
@@ -148,6 +157,7 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
   uint64_t trip_token = 0;  // requests up to this one belong to round trips that are counted
   Scans scans;
   Done<Timestamp> committed;
+  Timestamp offered;  // for the first read
   bool writes = false;  // what is being committed
   bool ended = false;   // the outcome is out
   std::optional<net::Timer> renewal;
@@ -155,6 +165,7 @@ struct Txn::Impl : std::enable_shared_from_this<Impl>, LockWatch::Watched {
   std::optional<Instant> waits_until;     // for locks, at most
   Instant kept{};                         // when its locks were last kept
   Instant reusable_until{};               // its last timestamp (P16)
+  Instant prefetched_until{};             // PF3
   bool watched = false;
   bool may_lock = false;  // it has made a call that locks or waits
   std::optional<Bytes> repeated;     // the key of the last request that was sent again, since the clock was started, until it is answered
@@ -168,7 +179,7 @@ void Txn::Impl::pump() {
   while (coordinator.has_effects()) {
     auto effects = coordinator.take();
     if (effects.want_timestamp && !(effects.spare_will_do && give_spare())) want_timestamp(effects.known_above);
-    for (auto& wanted : effects.sends) send(std::move(wanted));
+    for (auto& wanted : effects.sends) send(std::move(wanted), effects.sends.size() > 1);
     for (auto& read : effects.reads) {
       auto callback = reads.extract(read.id);
       if (given_up_at && !read.reply) name_range(read.reply.error(), cluster.router(), *given_up_at);
@@ -185,7 +196,7 @@ void Txn::Impl::pump() {
   if (!ended && !renewal && coordinator.has_attempt()) renew_later();
   // A look between two requests of one call finds neither a lock nor a wait, and ends the watch: then nobody would keep the locks that
   // come later, or end their wait.
-  if (may_lock && !watched && !ended && (coordinator.has_locks() || coordinator.is_waiting())) {
+  if (may_lock && !watched && !ended && needs_watch()) {
     watched = true;
     cluster.locks().add(*this);
   }
@@ -216,7 +227,11 @@ void Txn::Impl::look(Instant now) {
     else if (waits_until && now >= *waits_until) coordinator.stop_waiting({Code::busy, {}, {}, {}});
     else if (writes && !ended && lease != nullptr && lease->left() == Duration{}) coordinator.stop_waiting(lease_over());  // SC15
   }
-  if (!coordinator.is_waiting() && !coordinator.has_locks()) {
+  if (now >= prefetched_until && !coordinator.prefetched().empty()) {
+    if (reads.empty()) start_clock();
+    coordinator.discard_prefetched();
+  }
+  if (!needs_watch()) {
     watched = false;
     cluster.locks().remove(*this);
   } else if (now - kept >= keep_interval) {
@@ -236,6 +251,7 @@ void Txn::Impl::count(const Result<Timestamp>& outcome) {
 
 void Txn::Impl::want_timestamp(Timestamp known_above) {
   if (cluster.oracle().clock().is_on()) return want_regional(known_above);
+  if (const Timestamp first = std::exchange(offered, {}); first && !writes && !coordinator.read_ts()) return give_timestamp(first);
   const Timestamp known = known_above ? cluster.oracle().recent_timestamp() : Timestamp{};
   if (known > known_above) return give_timestamp(known);
   cluster.oracle().timestamp([self = shared_from_this()](Result<Timestamp> ts) {
@@ -280,22 +296,24 @@ void Txn::Impl::give_timestamp(Result<Timestamp> ts) {
   coordinator.timestamp(std::unexpected(lease_over()));
 }
 
-void Txn::Impl::send(txn::Send wanted) {
+void Txn::Impl::send(txn::Send wanted, bool has_company) {
   const Instant expires = statement ? statement->deadline : Instant::max();
   if (wanted.repeats > 0 && interrupted != nullptr && *interrupted && net::Loop::now() >= expires) {  // OV4
     const auto* read = std::get_if<proto::ReadRequest>(wanted.body.get());
     if (read != nullptr && !read->update_id) return coordinator.reply(wanted.token, interruption().error());
   }
+  const proto::Urgency urgency = urgency_of(wanted, has_company);
   last_token = wanted.token;
   if (wanted.repeats > 0) repeated = wanted.key, repeated_token = wanted.token;
   cluster.router().send(wanted.key, std::move(wanted.body), wanted.repeats, deadline,
                         [self = shared_from_this(), token = wanted.token](Result<proto::RangeReply>&& reply) {
                           self->answered(token, std::move(reply));
-                        }, wanted.errand, expires, [this] { return extend_clock(); });
+                        }, wanted.errand, expires, [this] { return extend_clock(); }, urgency);
 }
 
 void Txn::Impl::count_answer(uint64_t token, const Result<proto::RangeReply>& reply) {
   ++counts->requests;
+  if (reply && std::holds_alternative<proto::BoundReply>(*reply)) ++counts->late_timestamps;
   if (token > trip_token) {
     ++counts->round_trips;
     trip_token = last_token;
@@ -568,6 +586,8 @@ void Txn::read_batch(env::BatchRequest request, Done<env::BatchPage> done) {
   impl_->pump();
 }
 
+void Txn::read_cells(env::Cells cells) { impl_->coordinator.read_cells(cells); }
+
 void Txn::note_read(env::KeySpan span) { impl_->coordinator.note_read(std::move(span)); }
 
 void Txn::get_together(std::vector<env::KeyGroup> groups, Done<std::vector<env::KeyGroup>> done) {
@@ -575,6 +595,25 @@ void Txn::get_together(std::vector<env::KeyGroup> groups, Done<std::vector<env::
   const auto finish = [waiting = std::make_shared<decltype(done)>(std::move(done))](auto read) { (*waiting)(std::move(read)); };
   impl_->with_map([impl = impl_.get(), groups = std::move(groups), finish] { txn::get_together(impl->runner(), groups, finish); },
                   [finish](const Error& error) { finish(std::unexpected(error)); });
+  impl_->pump();
+}
+
+void Txn::prefetch(std::vector<env::KeyGuess> guesses, Done<void> done) {
+  impl_->start_lock_clock();
+  if (impl_->coordinator.prefetched().empty()) impl_->prefetched_until = net::Loop::now() + prefetch_age_max;
+  const auto finish = [waiting = std::make_shared<Done<void>>(std::move(done))] { (*waiting)(Result<void>{}); };
+  impl_->with_map([impl = impl_.get(), guesses = std::move(guesses), finish] { txn::prefetch(impl->runner(), guesses, finish); },
+                  [finish](const Error&) { finish(); });
+  impl_->pump();
+}
+
+/// A thread that has stood still may come here before the watch looks.
+bool Txn::has_prefetched() const { return impl_->coordinator.has_prefetched() && net::Loop::now() < impl_->prefetched_until; }
+
+void Txn::discard_prefetched() {
+  if (impl_->coordinator.prefetched().empty()) return;
+  impl_->start_clock();
+  impl_->coordinator.discard_prefetched();
   impl_->pump();
 }
 
@@ -595,6 +634,11 @@ void Txn::next_statement(bool again) {
 
 /// A regional clock gives fresh timestamps for nothing.
 void Txn::choose_snapshot(env::Snapshot source) {
+  if (ClusterClient& cluster = impl_->cluster; source == env::Snapshot::current) {
+    if (!impl_->offered && !cluster.oracle().clock().is_on() && !cluster.router().has_node_below(level_of_current_reads))
+      impl_->coordinator.read_current(cluster.oracle().lately().given);
+    return;
+  }
   if (source == env::Snapshot::reused && (impl_->cluster.oracle().clock().is_on() || net::Loop::now() > impl_->reusable_until)) return;
   impl_->coordinator.choose_snapshot(source);
 }
@@ -628,6 +672,8 @@ void Txn::commit(std::vector<env::Write> writes, Done<Timestamp> done) {
   impl_->coordinator.commit(std::move(writes));
   impl_->pump();
 }
+
+void Txn::offer_timestamp(Timestamp first) { impl_->offered = first; }
 
 Timestamp Txn::read_ts() const { return impl_->coordinator.read_ts(); }
 uint32_t Txn::restarts() const { return impl_->coordinator.restarts(); }

@@ -42,10 +42,15 @@ class Txn {
   void note_read(env::KeySpan span);
   /// As txn::get_together().
   void get_together(std::vector<env::KeyGroup> groups, Done<std::vector<env::KeyGroup>> done);
+  /// As env::KvTxn. It never fails. What is prefetched is discarded after a second at most (PF3).
+  void prefetch(std::vector<env::KeyGuess> guesses, Done<void> done);
+  bool has_prefetched() const;
+  void discard_prefetched();
   /// As env::TxnOptions::counts.
   void count_in(env::ReadCounts* counts);
   /// Its requests belong to the statements of this session from now on; null: of none.
   void run_for(std::shared_ptr<StatementState> statement);
+  void read_cells(env::Cells cells);
   void validate_reads(bool on);
   void next_statement(bool again);
   void choose_snapshot(env::Snapshot source);
@@ -59,7 +64,9 @@ class Txn {
   /// As env::KvTxn::attach().
   void attach(std::shared_ptr<const env::SpilledWrites> more);
 
-  Timestamp read_ts() const;    // zero: nothing was read yet
+  Timestamp read_ts() const;
+  /// As env::TxnOptions::first_ts. Before the first read.
+  void offer_timestamp(Timestamp first);    // zero: nothing was read yet
   uint32_t restarts() const;    // of a commit that had read nothing
 
  private:

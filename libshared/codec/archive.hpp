@@ -4,6 +4,7 @@
 // shorter array (an older writer: the rest keep their defaults) and skips what a newer one added.
 // A struct with `omits_defaults` is written without the members at its end that have their defaults, which may then never change.
 // A `leading_field` is a number that readers must not skip. Unless it is zero it precedes the fields, so older readers refuse the value.
+// Such a struct also has a `trailing_field`, which follows the fields unless all its bits are set. Older readers skip it.
 // A BytesView is written as Bytes are, and refers to the input when it is read.
 // A variant is [alternative, value]; the order of its alternatives is a wire number too.
 #pragma once
@@ -121,9 +122,11 @@ void pack(Packer& p, const T& value) {
     detail::pack_without_defaults(p, value);
   } else if constexpr (requires { T::leading_field; }) {
     const uint64_t leading = value.*T::leading_field;
-    p.array(static_cast<uint32_t>(T::fields().size) + (leading != 0 ? 1 : 0));
+    const uint64_t trailing = value.*T::trailing_field;
+    p.array(static_cast<uint32_t>(T::fields().size) + (leading != 0 ? 1 : 0) + (trailing != UINT64_MAX ? 1 : 0));
     if (leading != 0) p.u64(leading);
     T::fields().apply([&](auto... member) { (pack(p, value.*member), ...); });
+    if (trailing != UINT64_MAX) p.u64(trailing);
   } else {
     static_assert(Fielded<T>, "a struct on the wire needs fields()");
     T::fields().apply([&](auto... member) {
@@ -183,6 +186,7 @@ void unpack(Unpacker& u, T& value) {
     if constexpr (requires { T::leading_field; })
       value.*T::leading_field = items > T::fields().size && u.peek() == Unpacker::Type::integer ? u.u64() : 0;
     T::fields().apply([&](auto... member) { ((u.at_end() ? void() : unpack(u, value.*member)), ...); });
+    if constexpr (requires { T::trailing_field; }) value.*T::trailing_field = u.at_end() ? UINT64_MAX : u.u64();
     u.leave();
   }
 }

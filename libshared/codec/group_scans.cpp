@@ -174,8 +174,9 @@ Result<env::BatchPage> GroupScans::read_batch(const env::BatchRequest& request) 
 }
 
 void GroupScans::note_read(const env::KeySpan& span) {
-  if (!needs_buckets(span)) return txn_.note_read(stored_span(span));
-  for (int bucket = 0; bucket < spread_buckets; ++bucket) txn_.note_read(stored_bucket(span, bucket));
+  if (!needs_buckets(span)) return txn_.note_read(env::with_cells(stored_span(span), span.cells));
+  for (int bucket = 0; bucket < spread_buckets; ++bucket)
+    txn_.note_read(env::with_cells(stored_bucket(span, bucket), span.cells));
 }
 
 }  // namespace ddb::codec

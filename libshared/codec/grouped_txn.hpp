@@ -35,6 +35,12 @@ class GroupedTxn final : public Base {
     return logical(std::move(read));
   }
 
+  void prefetch(const std::vector<env::KeyGuess>& guesses) override {
+    std::vector<env::KeyGuess> copies = guesses;
+    std::ranges::for_each(copies, make_stored, &env::KeyGuess::key);
+    Base::prefetch(copies);
+  }
+
   Result<env::ScanPage> scan(const env::ScanRequest& request) override {
     return logical(member_of(request.span) ? scans_.scan(request) : Base::scan(request));
   }

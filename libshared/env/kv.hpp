@@ -29,15 +29,26 @@ constexpr size_t bound_bytes_max = 501;
 inline Bytes lock_of(const Bytes& key) { return key + '\0'; }
 inline Bytes shared_lock_of(const Bytes& key) { return lock_of(key) + '\1'; }
 
+/// CV1: the cells of rows (codec/row.hpp) on which a read depends. Bit i is cell i, and the last bit stands for all further ones, too.
+using Cells = uint64_t;
+constexpr Cells all_cells = UINT64_MAX;
+/// Part of every read, because any statement may use the rowid in cell 0.
+constexpr Cells least_cells = 1;
+/// P12: the row only has to exist at the commit, whenever it was written.
+constexpr Cells only_existence = 0;
+constexpr Cells cell_bit(uint32_t cell) { return Cells{1} << (cell < 63 ? cell : 63); }
+
 /// Keys in [start, end). An empty end means no upper bound.
 struct KeySpan {
   Bytes start;
   Bytes end;
   uint64_t member = 0;  // not zero: only the keys of this table or index of a group, by the id in them (codec/group_key.hpp)
+  Cells cells = all_cells;  // only in a read set: what was read of these rows. Older programs skip it, and validate all
 
   bool operator==(const KeySpan&) const = default;
   static constexpr auto fields() { return FieldList<&KeySpan::start, &KeySpan::end>{}; }
   static constexpr auto leading_field = &KeySpan::member;
+  static constexpr auto trailing_field = &KeySpan::cells;
 };
 
 struct KeyValue {
@@ -107,6 +118,7 @@ struct ReadCounts {
   uint64_t requests = 0;       // to ranges, including commits and repetitions
   uint64_t round_trips = 0;    // requests that are under way together count as one
   uint64_t rows_examined = 0;  // by nodes, including index entries, deleted rows and rows that a selection drops
+  uint64_t late_timestamps = 0;  // requests of queries that began as Snapshot::current, and needed the oracle after all (P22)
 };
 
 /// A range, and who answers for it, as far as that is known.
@@ -168,6 +180,12 @@ struct KeyGroup {
   std::vector<std::optional<Bytes>> values{};
 };
 
+/// A key that a later read will probably ask for, and how that will lock it.
+struct KeyGuess {
+  Bytes key;
+  Lock lock = LockMode::none;
+};
+
 /// A point in a transaction; zero: its beginning.
 struct LockMark {
   size_t locked = 0;          // rows
@@ -194,7 +212,8 @@ struct ReadSet {
 enum class Snapshot : uint8_t {
   fresh,   // from the oracle
   reused,  // from the statement before, as long as leaders confirm that each row is still the newest (P16)
-  shared,  // the same without that check: both are parts of one statement, and the earlier one has read
+  shared,  // the same without that check: both are parts of one statement, and the earlier one has read; or PF4
+  current,  // at any level, for the only query of a transaction: its first leader chooses (P20). read_ts() may rise once; no answer changes
 };
 
 struct SpilledWrites;
@@ -210,8 +229,11 @@ class KvTxn {
   virtual Timestamp read_ts() const = 0;
   /// One answer per key, in order; one request per range.
   virtual Result<std::vector<std::optional<Bytes>>> get(std::span<const Bytes> keys) = 0;
-  /// The same, where not all columns are wanted: `select` is a codec::Selection that names these and nothing else. Answers may have more.
+  /// The same, where not all columns are wanted: `select` is a codec::Selection that names these and nothing else. Answers may have more,
+  /// but only these count as read (CV1). The same holds for the `select` of a scan.
   virtual Result<std::vector<std::optional<Bytes>>> get_columns(std::span<const Bytes> keys, const Bytes& /*select*/) { return get(keys); }
+  /// CV1: of the rows that get() returns from now on, only these cells count as read. The caller must neither use nor keep the others.
+  virtual void read_cells(Cells /*cells*/) {}
   /// Locks rows until the transaction ends, and reads them as they are then: read_ts() may rise meanwhile. Waits for
   /// whoever has locked them (K5 to K11). Also fails with busy, deadlock, and failed: "interrupted".
   virtual Result<std::vector<std::optional<Bytes>>> lock(std::span<const Bytes> keys, Lock /*how*/) { return get(keys); }
@@ -242,11 +264,18 @@ class KvTxn {
   /// R7: reads many spans speculatively, with one request for each range, all at once. Any span may stay unread; scan() reads it then.
   /// The caller may use a result only while read_ts() is unchanged, and must pass what it uses to note_read().
   virtual Result<BatchPage> read_batch(const BatchRequest& request) { return BatchPage{std::vector<SpanResult>(request.spans.size())}; }
-  /// R7: adds a span, which must not be empty, to the read set.
+  /// R7: adds a span, which must not be empty, to the read set, with its `cells`.
   virtual void note_read(KeySpan /*span*/) {}
   /// K18: locks and reads all groups in one round trip, and fills in their values. False: that was not possible without waiting for a
   /// row lock or sending more requests. Some keys may be locked even then.
   virtual Result<bool> get_together(std::span<KeyGroup> /*groups*/) { return false; }
+  /// PF1 to PF3: reads and locks these keys, which are in the order of their use, so that later reads of them need no request. It never
+  /// waits for a row lock, and leaves out what fails. Between calls.
+  virtual void prefetch(const std::vector<KeyGuess>& /*guesses*/) {}
+  /// False once the transaction has discarded the prefetched rows, as it does before any wait.
+  virtual bool has_prefetched() const { return false; }
+  /// Forgets the prefetched rows, and unlocks those that no read has locked. Never suspends the caller.
+  virtual void discard_prefetched() {}
   /// Under snapshot isolation: whether what is read from now on is validated at commit all the same, because more than the
   /// reader's own answer rests on it. Of a foreign key, for one.
   virtual void validate_reads(bool /*on*/) {}
@@ -305,6 +334,8 @@ struct TxnOptions {
   std::atomic<bool>* waiting = nullptr;            // set while it waits for others' locks; must outlive it
   HeldLocks locks{};                               // that it has from the start
   ReadCounts* counts = nullptr;                    // its work is added there; must outlive it
+  /// From Kv::now(), after the transaction's first statement began: its first read, which is no get_now(), need not ask again.
+  Timestamp first_ts{};
 };
 
 /// Writes of keys that nobody else reads or writes meanwhile. They become durable in pieces, several at a time; an error, be it of an

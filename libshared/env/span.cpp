@@ -21,6 +21,11 @@ bool is_point(const KeySpan& span) {
   return span.end.size() == span.start.size() + 1 && span.end.back() == '\0' && span.end.starts_with(span.start);
 }
 
+KeySpan with_cells(KeySpan span, Cells cells) {
+  span.cells = cells;
+  return span;
+}
+
 bool contains(const KeySpan& outer, const KeySpan& inner) {
   if (!has_members_of(outer, inner)) return false;
   return outer.start <= inner.start && (outer.end.empty() || (!inner.end.empty() && inner.end <= outer.end));

@@ -11,6 +11,8 @@ namespace ddb::env {
 /// The span of one key, and whether a span is one.
 KeySpan point_span(BytesView key);
 bool is_point(const KeySpan& span);
+/// The same keys, of whose rows these cells were read (CV1).
+KeySpan with_cells(KeySpan span, Cells cells);
 
 /// All keys in [start, end), whatever table they belong to. It borrows both.
 struct Bounds {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sql/access/password.hpp"
+#include "sql/parse/access.hpp"
 
 namespace ddb::gateway {
 

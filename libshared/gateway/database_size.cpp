@@ -1,7 +1,7 @@
 #include "gateway/database_size.hpp"
 
 #include "codec/archive.hpp"
-#include "codec/selector.hpp"
+#include "codec/selected_row.hpp"
 #include "proto/changes.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/spans.hpp"

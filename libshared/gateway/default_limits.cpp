@@ -31,23 +31,23 @@ Duration stored_time(std::string_view text) {
 Result<void> DefaultLimits::read(const Login& login, Instant now) {
   const auto& [database, role] = login;
   const uint64_t as_of = changes_;
-  auto all = read_defaults(meta_, role);
+  auto all = sql::read_defaults(meta_, role);
   if (!all) return std::unexpected(all.error());
-  if (database.empty() && !std::ranges::all_of(*all, &std::string::empty, &SessionDefaults::database)) {
+  if (database.empty() && !std::ranges::all_of(*all, &std::string::empty, &sql::SessionDefaults::database)) {
     const auto databases = sql::Databases{meta_}.list();
     if (!databases) return std::unexpected(databases.error());
-    for (const SessionDefaults& one : std::vector{*all}) {
+    for (const sql::SessionDefaults& one : std::vector{*all}) {
       const auto named = std::ranges::find(*databases, one.database, &sql::NamedDatabase::name);
       if (named != databases->end() && named->record.kind == sql::DatabaseKind::main)
         all->emplace_back(one).database = unnamed_main;
     }
   }
   if (cached_.size() >= cached_logins_max) cached_.clear();
-  cached_[login] = {settings_of(*all, database.empty() ? unnamed_main : std::string_view{database}, role), as_of, now};
+  cached_[login] = {sql::settings_of(*all, database.empty() ? unnamed_main : std::string_view{database}, role), as_of, now};
   return {};
 }
 
-Result<SessionLimits> DefaultLimits::of(const std::string& database, const DefaultsRole& role, Instant now) {
+Result<SessionLimits> DefaultLimits::of(const std::string& database, const sql::DefaultsRole& role, Instant now) {
   if (watch_) std::exchange(watch_, nullptr)([this] { ++changes_; });
   const Login login{database, role};
   const auto is_current = [&] { return cached_.contains(login) && cached_.at(login).as_of == changes_; };

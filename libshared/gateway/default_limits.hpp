@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "env/clock.hpp"
-#include "gateway/session_defaults.hpp"
+#include "sql/catalog/session_defaults.hpp"
 
 namespace ddb::gateway {
 
@@ -27,12 +27,12 @@ class DefaultLimits {
   DefaultLimits(env::Meta& meta, std::function<void(std::function<void()>)> watch) : meta_{meta}, watch_{std::move(watch)} {}
 
   /// An empty `database` is the main one, with the settings of all its names. May suspend the caller. Errors: as read_defaults().
-  Result<SessionLimits> of(const std::string& database, const DefaultsRole& role, Instant now);
+  Result<SessionLimits> of(const std::string& database, const sql::DefaultsRole& role, Instant now);
 
  private:
-  using Login = std::pair<std::string, DefaultsRole>;  // with its database
+  using Login = std::pair<std::string, sql::DefaultsRole>;  // with its database
   struct Cached {
-    std::vector<SessionDefaults::Setting> settings;
+    std::vector<sql::SessionDefaults::Setting> settings;
     uint64_t as_of = 0;  // changes_, when the read began
     Instant read_at{};
   };

@@ -12,7 +12,6 @@
 #include "gateway/fiber_park.hpp"
 #include "gateway/fragment_client.hpp"
 #include "gateway/reference_time.hpp"
-#include "gateway/session_defaults.hpp"
 #include "gateway/transaction_limit.hpp"
 #include "gateway/writer_turn.hpp"
 #include "keeper/space.hpp"
@@ -208,7 +207,6 @@ Result<std::unique_ptr<sql::Session>> Gateway::session_without_turns(OpenDatabas
   if (!database.name().empty()) options.open_roles = [this] { return role_catalog(); };
   if (!database.name().empty() && main_ && main_->name().empty()) options.roles = &catalog();
   options.open_database = [this, &database](const std::string& name) { return catalog_named(name, database); };
-  options.rename_role = std::bind_front(rename_defaults, std::ref(meta_));
   options.is_adopted = database.is_adopted();
   if (!transaction_limit()) return std::unexpected(transaction_limit().error());
   options.transaction_bytes_max = *transaction_limit();

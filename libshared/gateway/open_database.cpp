@@ -38,6 +38,7 @@ OpenDatabase::~OpenDatabase() = default;
 Result<void> OpenDatabase::open(const client::KvClient& kv, sql::CatalogOptions options) {
   kv_.emplace(kv).confine_to(proto::database_of_meta_key(version_key_));
   sleep_ = options.sleep;
+  options.is_adopted = [this] { return is_adopted() || !file_settings_.paths.empty(); };  // also while its tables arrive
   options.refresh_interval = std::max(options.refresh_interval, rest_interval);
   // Before the catalog's requests, so that they leave together. The first tick finds what these miss until it is open.
   watch(sql::OpenWriters::question_key, {}, [this](BytesView question) {

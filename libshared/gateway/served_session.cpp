@@ -48,7 +48,7 @@ sql::SqlResult<sql::Session*> ServedSession::open() {
 sql::SqlResult<void> ServedSession::apply_limits(sql::Session& session) {
   if (context_.log_ins == nullptr || context_.log_ins->limits() == nullptr) return {};
   const bool is_main = session.present_schema()->next_id >> codec::database_id_bits == 0;  // whatever the account calls it
-  const DefaultsRole role{who_.role, account_->role};
+  const sql::DefaultsRole role{who_.role, account_->role};
   const auto limits = context_.log_ins->limits()->of(is_main ? "" : account_->database, role, net::Loop::now());
   if (!limits) return std::unexpected(sql::to_sql_error(limits.error()));
   sql::SqlResult<sql::StatementResult> done;

@@ -162,6 +162,10 @@ sql::SqlResult<sql::Session::Description> Connection::describe(std::string_view 
   return session ? (*session)->describe(text) : std::unexpected(session.error());
 }
 
+sql::Prefetcher* Connection::prefetcher() {
+  return session_.in_transaction() && (lock_ || !takes_turns()) ? (*session_.open())->prefetcher() : nullptr;
+}
+
 void Connection::interrupt() {
   interrupted_ = true;
   if (session_.is_executing()) session_.interrupt();

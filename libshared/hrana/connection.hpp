@@ -41,6 +41,8 @@ class Connection {
   sql::SqlResult<sql::StatementResult> execute(std::string_view text, std::span<const sql::Parameter> parameters,
                                                sql::RowSink& rows, Instant arrived);
   sql::SqlResult<sql::Session::Description> describe(std::string_view text);
+  /// nullptr outside a transaction, and while a write would have to wait for the database's lock.
+  sql::Prefetcher* prefetcher();
   void interrupt();
   void abandon();
   void close();

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "sql/execute/prefetcher.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
@@ -107,16 +108,25 @@ sql::SqlResult<void> Stream::run(Request& request, std::string& body) {
 sql::SqlResult<void> Stream::run_batch(Batch& batch, std::string& body) {
   std::vector<Outcome> outcomes;
   std::string errors;
+  const auto upcoming = [&](size_t place) {
+    Statement& statement = batch[place].statement;
+    const std::string_view text = text_of(statement.sql).value_or("");
+    complete_names(text, statement.arguments);
+    return sql::Upcoming{text, statement.arguments};
+  };
   body += R"(,"result":{"step_results":[)";
   for (Step& step : batch) {
     if (!outcomes.empty()) body += ',', errors += ',';
     const bool runs = holds(step.condition, outcomes);
     sql::SqlResult<void> done;
+    if (sql::Prefetcher* const prefetcher = runs && batch.size() > 1 ? connection_.prefetcher() : nullptr)
+      prefetcher->announce_among(this, outcomes.size(), batch.size(), upcoming);
     if (runs) done = body.size() + errors.size() > response_bytes_max ? too_long() : append_result(step.statement, body);
     if (!runs || !done) body += "null";
     errors += done ? "null" : error_json(done.error());
     outcomes.push_back(!runs ? Outcome::skipped : done ? Outcome::ok : Outcome::error);
   }
+  if (sql::Prefetcher* const prefetcher = connection_.prefetcher()) prefetcher->end(this);
   body.append(R"(],"step_errors":[)").append(errors) += "]}";
   return {};
 }

@@ -27,8 +27,8 @@ constexpr Duration expiry_nap_max = std::chrono::milliseconds{100};
 constexpr const char* nameless = "ddb";  // for the main database, and for the user if a table has no owner
 
 /// The defaults of sessions that can reach the database. The main one has every name that no other has (DB1).
-Result<std::vector<gateway::SessionDefaults>> defaults_in(gateway::Gateway& gateway, const std::string& database) {
-  auto defaults = gateway::read_defaults(gateway.meta());
+Result<std::vector<sql::SessionDefaults>> defaults_in(gateway::Gateway& gateway, const std::string& database) {
+  auto defaults = sql::read_defaults(gateway.meta());
   if (!defaults || defaults->empty()) return defaults;
   if (!database.empty()) {
     std::erase_if(*defaults, [&](const auto& one) { return !one.database.empty() && one.database != database; });
@@ -36,19 +36,19 @@ Result<std::vector<gateway::SessionDefaults>> defaults_in(gateway::Gateway& gate
   }
   const auto all = gateway.others().list();
   if (!all) return std::unexpected(all.error());
-  std::erase_if(*defaults, [&](const gateway::SessionDefaults& one) {
+  std::erase_if(*defaults, [&](const sql::SessionDefaults& one) {
     const auto named = std::ranges::find(*all, one.database, &sql::NamedDatabase::name);
     return named != all->end() && named->record.kind == sql::DatabaseKind::own;
   });
-  for (gateway::SessionDefaults& one : *defaults)
+  for (sql::SessionDefaults& one : *defaults)
     if (!one.database.empty()) one.database = nameless;
   return defaults;
 }
 
 /// JB4: gives the latest moment that a local time means in UTC, or in any zone that sessions begin with.
-Result<sql::LocalToUtc> latest_reading(const std::vector<gateway::SessionDefaults>& defaults) {
+Result<sql::LocalToUtc> latest_reading(const std::vector<sql::SessionDefaults>& defaults) {
   std::map<std::string, pg::Zone> zones;
-  for (const gateway::SessionDefaults& one : defaults) {
+  for (const sql::SessionDefaults& one : defaults) {
     for (const auto& [name, value] : one.settings) {
       if (!sql::same_name(name, "timezone")) continue;
       pg::Settings settings;
@@ -76,10 +76,10 @@ Result<int64_t> present_ms(gateway::Gateway& gateway, const RunOptions& options)
 }
 
 PgDeleter::Login login_of(uint64_t owner, const sql::Schema& main, const sql::Job& job,
-                          const std::vector<gateway::SessionDefaults>& defaults) {
+                          const std::vector<sql::SessionDefaults>& defaults) {
   const sql::Role* const role = main.access ? main.access->find(owner) : nullptr;
   const std::string user = role != nullptr ? role->name : nameless, database = job.database.empty() ? nameless : job.database;
-  return {owner, user, database, gateway::settings_of(defaults, database, gateway::DefaultsRole::named(user, main.access.get()))};
+  return {owner, user, database, sql::settings_of(defaults, database, sql::DefaultsRole::named(user, main.access.get()))};
 }
 
 bool has_rule_of(const sql::Job& job, const sql::Schema& schema) {

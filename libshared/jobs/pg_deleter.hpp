@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "gateway/gateway.hpp"
-#include "gateway/session_defaults.hpp"
 #include "pg/backend.hpp"
+#include "sql/catalog/session_defaults.hpp"
 #include "sql/table_expiry.hpp"
 
 namespace ddb::jobs {
@@ -19,7 +19,7 @@ class PgDeleter final : public sql::ExpiryDeleter {
     uint64_t role = sql::everybody;
     std::string user;
     std::string database;
-    std::vector<gateway::SessionDefaults::Setting> settings;
+    std::vector<sql::SessionDefaults::Setting> settings;
   };
 
   /// `gateway` and `database` must outlive it. Statements are interrupted once `is_stopping` returns true.

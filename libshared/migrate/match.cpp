@@ -9,6 +9,7 @@
 #include "sql/row/query.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/schema/group_layout.hpp"
+#include "sql/schema/rowid_layout.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema/shadow_reader.hpp"
 #include "sql/schema_text/typed_table.hpp"
@@ -62,6 +63,7 @@ class TableMatcher {
     if (!cells) return cells;
     table_.id = before_.id;
     table_.rows = before_.rows;
+    sql::inherit_layout(table_, before_);
     if (auto grouped = sql::inherit_group(table_, before_, next_id_); !grouped) return std::unexpected(grouped.error());
     match_indexes();
     if (table_.primary_key_index != 0 && before_.primary_key_index != 0) table_.primary_key_index = before_.primary_key_index;

@@ -3,6 +3,7 @@
 #include <cstring>
 
 #include "base/below.hpp"
+#include "batch/vector.hpp"
 #include "codec/group_key.hpp"
 
 namespace ddb::mvcc {
@@ -13,6 +14,10 @@ constexpr Timestamp end_of_time{UINT64_MAX};
 
 /// Steps before a seek: neighbours are mostly what is looked for, and a step costs a fraction of a seek.
 constexpr int steps_before_seek = 4;
+
+/// A scan collects chunks once it has met so many rows, and while its page has room for as many. Fewer do not repay the vectors.
+constexpr uint32_t chunked_rows_min = 256;
+constexpr size_t chunked_row_bytes_max = 1024;  // a chunk copies its rows
 
 /// Neighbours mostly differ in their last byte before the end mark.
 bool is_of(BytesView stored, BytesView encoded) {
@@ -30,7 +35,7 @@ std::unexpected<Error> damaged_key(BytesView encoded) { return std::unexpected(d
 /// Gathers rows until a bound is reached.
 class Reader::PageWriter {
  public:
-  PageWriter(const ScanBounds& bounds, codec::Selector* selector, KeySampler* passed, TombstoneRuns* tombstones, Timestamp ts, uint64_t member,
+  PageWriter(const ScanBounds& bounds, batch::Selector* selector, KeySampler* passed, TombstoneRuns* tombstones, Timestamp ts, uint64_t member,
              const env::State& state)
       : state_{state},
         runs_{tombstones, ts},
@@ -42,11 +47,7 @@ class Reader::PageWriter {
         gathers_{selector != nullptr && selector->gathers()},
         reads_keys_{member != 0 || selector == nullptr || selector->reads_keys()} {}
 
-  bool ended() const {
-    const size_t rows = gathers_ ? selector_->gathered() : page_.rows.size();
-    return seen_ >= bounds_.versions_max || rows >= bounds_.rows_max ||
-           (gathers_ ? selector_->gathered_bytes() : bytes_) >= bounds_.bytes_max;
-  }
+  bool ended() const { return seen_ >= bounds_.versions_max || rows() >= bounds_.rows_max || bytes() >= bounds_.bytes_max; }
 
   /// The scan has come to the next key. False: that is damaged.
   bool meet(BytesView encoded) {
@@ -70,6 +71,7 @@ class Reader::PageWriter {
     if (!version) return std::unexpected(version.error());
     if (version->tombstone) return {};
     if (selector_ == nullptr) return give(version->row);
+    if (seen_ >= next_chunk_ && (room_.rows > 0 || begin_chunk(version->row))) return defer(encoded, version->row);
     const auto wanted = selector_->take(key_, version->row);
     if (!wanted) return std::unexpected(wanted.error());
     if (!*wanted) return {};
@@ -85,7 +87,9 @@ class Reader::PageWriter {
   }
 
   /// `last`: the encoded key that was met last.
-  Page take(BytesView last, std::optional<env::KeySpan> rest = {}) {
+  Result<Page> take(BytesView last, std::optional<env::KeySpan> rest = {}) {
+    if (room_.rows > 0)
+      if (auto flushed = flush(); !flushed) return std::unexpected(flushed.error());
     if (seen_ > 0 && passed_ != nullptr && passed_->keeps_keys() && decode_key_into(key_, last)) passed_->reach(key_);
     if (gathers_) page_.rows = selector_->take_gathered();
     page_.rest = std::move(rest);
@@ -95,6 +99,35 @@ class Reader::PageWriter {
   }
 
  private:
+  size_t rows() const { return gathers_ ? selector_->gathered() : page_.rows.size(); }
+  size_t bytes() const { return gathers_ ? selector_->gathered_bytes() : bytes_; }
+
+  /// A chunk takes no more than would fill the page if all its rows passed, so the scan never reads beyond the page's end.
+  bool begin_chunk(BytesView row) {
+    const Room room{std::min<size_t>(bounds_.rows_max - rows(), batch::chunk_rows),
+                    std::min<size_t>(bounds_.bytes_max - bytes(), batch::chunk_rows * chunked_row_bytes_max)};
+    const bool pays = room.rows >= chunked_rows_min && row.size() <= std::min(chunked_row_bytes_max, room.bytes / chunked_rows_min);
+    // A row that passes is read a second time, for its cells.
+    if (pays && page_.rows.size() < seen_ / 4 && selector_->wants_chunks()) room_ = room;
+    else next_chunk_ = seen_ + chunked_rows_min;
+    return room_.rows > 0;
+  }
+
+  Result<void> defer(BytesView encoded, BytesView row) {
+    selector_->defer(reads_keys_ ? BytesView{key_} : encoded, row);
+    room_.bytes -= std::min(room_.bytes, encoded.size() + row.size());
+    return --room_.rows == 0 || room_.bytes == 0 ? flush() : Result<void>{};
+  }
+
+  Result<void> flush() {
+    room_ = {};
+    return selector_->flush([this](BytesView key, BytesView row) -> Result<void> {
+      if (reads_keys_) key_ = key;
+      else if (!decode_key_into(key_, key)) return damaged_key(key);
+      return give(row);
+    });
+  }
+
   Result<void> give(const BytesView& row) {
     bytes_ += key_.size() + row.size();
     constexpr size_t few_rows = 256, reserved_max = 8192;  // a page that has a few mostly gets full
@@ -110,7 +143,7 @@ class Reader::PageWriter {
   const Timestamp ts_;
   const uint64_t member_;
   const ScanBounds& bounds_;
-  codec::Selector* const selector_;
+  batch::Selector* const selector_;
   KeySampler* const passed_;
   const bool gathers_;
   const bool reads_keys_;  // else only those of rows that are given out are decoded
@@ -118,6 +151,11 @@ class Reader::PageWriter {
   Page page_;
   uint64_t bytes_ = 0;
   uint32_t seen_ = 0;
+  uint32_t next_chunk_ = chunked_rows_min;  // of seen_
+  struct Room {
+    size_t rows = 0;  // zero: there is no chunk
+    size_t bytes = 0;
+  } room_;
 };
 
 env::Cursor& Reader::cursor() {
@@ -146,7 +184,7 @@ Result<std::optional<Version>> Reader::record(BytesView user_key, const Writer& 
 }
 
 Result<Page> Reader::scan(const env::KeySpan& span, bool reverse, Timestamp ts, const ScanBounds& bounds,
-                          codec::Selector* selector) {
+                          batch::Selector* selector) {
   if (is_empty(span)) return Page{};
   cursor();
   PageWriter page{bounds, selector, passed_, tombstones_, ts, span.member, state_};

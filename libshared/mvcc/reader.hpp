@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/result.hpp"
-#include "codec/selector.hpp"
+#include "batch/selector.hpp"
 #include "env/kv.hpp"
 #include "env/state.hpp"
 #include "mvcc/key.hpp"
@@ -47,7 +47,7 @@ class Reader {
   Result<std::optional<Version>> record(BytesView user_key, const Writer& attempt);
 
   /// Live rows of the span at `ts` (R4), from either end; what `selector` makes of them, if there is one.
-  Result<Page> scan(const env::KeySpan& span, bool reverse, Timestamp ts, const ScanBounds& bounds, codec::Selector* selector = nullptr);
+  Result<Page> scan(const env::KeySpan& span, bool reverse, Timestamp ts, const ScanBounds& bounds, batch::Selector* selector = nullptr);
 
   /// A key of the span that has a version newer than `ts`; nullopt: none (P4).
   /// `reached`, unless it is null, gets the last key that the search came to, encoded.

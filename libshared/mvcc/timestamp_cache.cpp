@@ -8,6 +8,7 @@
 #include "base/below.hpp"
 #include "base/rule.hpp"
 #include "codec/crc.hpp"
+#include "env/span.hpp"
 
 namespace ddb::mvcc {
 
@@ -32,7 +33,13 @@ void TimestampCache::raise_to_now(BytesView key) {
   any_open_ = true;
 }
 
+void TimestampCache::raise_to_now(env::KeySpan span) {
+  if (env::is_point(span)) return raise_to_now(span.start);
+  if (!env::is_empty(span)) open_spans_.add(std::move(span), questions_ + 1);
+}
+
 void TimestampCache::settle(uint64_t question, Timestamp answer) {
+  for (const env::KeySpan& span : open_spans_.close(question)) raise(span, answer);
   if (!std::exchange(any_open_, false)) return;
   for (Bucket& bucket : buckets_) {
     if (bucket.open > question) any_open_ = true;
@@ -133,6 +140,7 @@ Timestamp TimestampCache::Lookups::at(BytesView key) {
     raise_to(floor, bucket.floor);
     if (bucket.open != 0) raise_to(floor, fresh_ ? fresh_.prev() : unknown);
   }
+  if (!cache_.open_spans_.empty() && cache_.open_spans_.contains(key)) raise_to(floor, fresh_ ? fresh_.prev() : unknown);
   if (!step_ || is_below(key, step_->start) || (!step_->end.empty() && !is_below(key, step_->end))) step_ = step_of(key);
   return std::max(floor, step_->floor);
 }

@@ -14,6 +14,7 @@
 #include "base/bytes.hpp"
 #include "base/ids.hpp"
 #include "env/kv.hpp"
+#include "mvcc/open_spans.hpp"
 
 namespace ddb::mvcc {
 
@@ -28,6 +29,7 @@ class TimestampCache {
   void raise(BytesView key, Timestamp ts);           // keys that share a bucket share a floor
   void raise(const env::KeySpan& span, Timestamp ts);  // gaps included; exact until steps_max
   void raise_to_now(BytesView key);
+  void raise_to_now(env::KeySpan span);
   /// `fresh`: was asked for since the key can be read no more; zero: nothing was, and an open key's floor is `unknown`.
   Timestamp at(BytesView key, Timestamp fresh = {}) const;
   Timestamp of_all() const { return all_; }  // the lowest floor of any key
@@ -60,7 +62,7 @@ class TimestampCache {
   uint64_t ask() { return ++questions_; }
   void settle(uint64_t question, Timestamp answer);
   /// Some key was read as of now, and waits for settle().
-  bool any_open() const { return any_open_; }
+  bool any_open() const { return any_open_ || !open_spans_.empty(); }
 
  private:
   struct Bucket {
@@ -82,6 +84,7 @@ class TimestampCache {
   size_t raises_ = 0;            // of single keys, since the last age()
   uint64_t questions_ = 0;
   bool any_open_ = false;
+  OpenSpans open_spans_;
   Steps steps_;                  // the floor from this key up to the next; zero before the first
   size_t step_bytes_ = 0;
   Timestamp aged_;               // the highest floor of a step at the last age()

@@ -2,6 +2,7 @@
 
 #include "pg/dispatcher.hpp"
 #include "pg/protocol/conversation.hpp"
+#include "sql/catalog/session_defaults.hpp"
 
 namespace ddb::pg {
 
@@ -38,6 +39,10 @@ Backend::Backend(Surroundings surroundings) : parts_{std::make_unique<Parts>(std
     return !other ? nullptr : other->schema ? other->schema() : main();
   };
   environment.cluster = given.locks.meta;
+  environment.edit_defaults = [&parts](std::vector<sql::SessionDefaults>& all) {
+    if (!parts.connection.is_open()) return;
+    for (const sql::DefaultsEdit& edit : parts.connection->defaults_edits()) edit.apply(all);
+  };
   environment.row_locks = given.locks.row_locks;
   environment.schema = [&parts] { return parts.schemas.present_and_known(); };
   environment.whole_schema = [&parts] { return parts.schemas.present(); };

@@ -40,10 +40,11 @@ SqlResult<void> Dispatcher::ready_to_run(const Statement& statement) {
 }
 
 Tag Dispatcher::perform(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
-  const auto& own = statement.stated_schemas;  // the steps of a definition have none
-  const sql::Restore stated{state.stated_schemas, own.empty() ? state.stated_schemas : &own};
+  const size_t outer = state.identities.size();
+  for (const sql::StatedIdentity& one : statement.identities) state.identities.push_back(one);
   const auto run = [&] { return dispatch(statement, parameters, rows, alone); };
   auto tag = is_definition(statement) ? connection.policies().needing_all_rows(run) : run();
+  if (state.identities.size() > outer) state.identities.resize(outer);
   if (auto followed = tag ? connection.follow_role(transaction.is_open()) : SqlResult<void>{}; !followed)
     return std::unexpected(followed.error());
   if (tag)

@@ -120,6 +120,8 @@ struct ReadRequest {
   bool wants_newest = false;  // of keys: read_ts may be old, and the read moves unless it finds the newest versions (P16)
   bool is_leased = false;     // the locks outlast the connection (K10)
   bool sees_holders = false;  // the read moves above the floors of its locks (K22)
+  std::vector<env::Cells> earlier_cells{};  // what it has read of each of `earlier` (CV1); all, where the list ends
+  bool wants_current = false;  // P20: the reply says whether it holds now. Only with `newest` may the read move; not with update_id
 
   bool operator==(const ReadRequest&) const = default;
   static constexpr bool omits_defaults = true;
@@ -129,7 +131,8 @@ struct ReadRequest {
                      &ReadRequest::anywhere, &ReadRequest::newest, &ReadRequest::lock, &ReadRequest::waits, &ReadRequest::number,
                      &ReadRequest::session, &ReadRequest::absent_lock, &ReadRequest::postponed, &ReadRequest::earlier,
                      &ReadRequest::parts, &ReadRequest::index, &ReadRequest::spans, &ReadRequest::follow,
-                     &ReadRequest::wants_newest, &ReadRequest::is_leased, &ReadRequest::sees_holders>{};
+                     &ReadRequest::wants_newest, &ReadRequest::is_leased, &ReadRequest::sees_holders,
+                     &ReadRequest::earlier_cells, &ReadRequest::wants_current>{};
   }
 };
 
@@ -158,16 +161,18 @@ struct ReadReply {
   std::vector<env::SpanResult> spans{};  // these two, with `rows`, as in env::BatchPage
   std::vector<std::optional<Bytes>> followed{};
   std::optional<ReadLease> lease{};
-  bool is_newest = false;   // as the request wanted; older nodes never say so
+  bool is_newest = false;   // as wants_newest or wants_current asked; older nodes never say so
   bool from_cache = false;  // of the gateway (E6); not sent
   Timestamp lock_floor{};   // the highest floor of the locks that it has taken, if that is above where it has read (K22)
+  bool is_fresh = false;    // P20: the leader has asked the oracle for read_ts, so further reads are ordinary ones
 
   bool operator==(const ReadReply&) const = default;
   static constexpr bool omits_defaults = true;
   static constexpr auto fields() {
     return FieldList<&ReadReply::values, &ReadReply::rows, &ReadReply::rest, &ReadReply::read_ts, &ReadReply::ahead,
                      &ReadReply::busy, &ReadReply::validated, &ReadReply::cuts, &ReadReply::index, &ReadReply::skipped,
-                     &ReadReply::spans, &ReadReply::followed, &ReadReply::lease, &ReadReply::is_newest, &ReadReply::lock_floor>{};
+                     &ReadReply::spans, &ReadReply::followed, &ReadReply::lease, &ReadReply::is_newest, &ReadReply::lock_floor,
+                     &ReadReply::is_fresh>{};
   }
 };
 
@@ -281,9 +286,13 @@ struct PrepareRequest {
 struct PrepareReply {
   Timestamp min_commit_ts;
   bool tentative = false;  // T1: one resolve of any key will do for the range
+  bool takes_riders = false;  // the range knows P18 and P19
+  bool is_contended = false;  // requests have waited for locks there lately, so the outcome should be sent at once
 
   bool operator==(const PrepareReply&) const = default;
-  static constexpr auto fields() { return FieldList<&PrepareReply::min_commit_ts, &PrepareReply::tentative>{}; }
+  static constexpr auto fields() {
+    return FieldList<&PrepareReply::min_commit_ts, &PrepareReply::tentative, &PrepareReply::takes_riders, &PrepareReply::is_contended>{};
+  }
 };
 
 /// Whether what was read at read_ts is still so at `at` (P4): Done, or conflict.
@@ -295,12 +304,21 @@ struct ValidateRequest {
   bool anywhere = false;  // any replica may answer, or say that it is Behind (E1)
   std::vector<Bytes> there{};  // as CommitRequest's
   std::vector<LockProof> proofs{};  // as CommitRequest's
+  bool wants_bound = false;  // P22: a change is no conflict, and the answer is a BoundReply
 
   bool operator==(const ValidateRequest&) const = default;
   static constexpr auto fields() {
     return FieldList<&ValidateRequest::attempt, &ValidateRequest::read_ts, &ValidateRequest::at, &ValidateRequest::read_spans,
-                     &ValidateRequest::anywhere, &ValidateRequest::there, &ValidateRequest::proofs>{};
+                     &ValidateRequest::anywhere, &ValidateRequest::there, &ValidateRequest::proofs, &ValidateRequest::wants_bound>{};
   }
+};
+
+/// P22: the highest timestamp, up to the request's `at`, at which all its spans are as they were read.
+struct BoundReply {
+  Timestamp bound;
+
+  bool operator==(const BoundReply&) const = default;
+  static constexpr auto fields() { return FieldList<&BoundReply::bound>{}; }
 };
 
 /// COMMITTED(commit_ts) at the anchor, from this attempt's STAGING or PENDING only (P7, V3). The locks of this range go
@@ -312,11 +330,12 @@ struct DecideRequest {
   std::vector<Bytes> keys;  // of this range, to be resolved in the same step
   std::vector<env::KeySpan> spans{};  // from PENDING: they cover all that the transaction writes, in any range
   bool certain = false;  // K17: the coordinator has told its client, and will never settle the attempt
+  bool may_ride = false;  // P18, if certain: it may wait for the range's next entry
 
   bool operator==(const DecideRequest&) const = default;
   static constexpr auto fields() {
     return FieldList<&DecideRequest::attempt, &DecideRequest::anchor, &DecideRequest::commit_ts, &DecideRequest::keys,
-                     &DecideRequest::spans, &DecideRequest::certain>{};
+                     &DecideRequest::spans, &DecideRequest::certain, &DecideRequest::may_ride>{};
   }
 };
 
@@ -365,20 +384,24 @@ struct ResolveRequest {
   Attempt attempt;
   std::optional<Timestamp> commit_ts;  // nullopt: it is aborted
   std::vector<Bytes> keys;             // at least one
+  bool may_ride = false;               // P18, if committed: it may wait for the range's next entry
+  std::optional<Bytes> staging_at{};   // P19: the anchor, whose record may still be STAGING. Each lock leaves a receipt
 
   bool operator==(const ResolveRequest&) const = default;
   static constexpr auto fields() {
-    return FieldList<&ResolveRequest::attempt, &ResolveRequest::commit_ts, &ResolveRequest::keys>{};
+    return FieldList<&ResolveRequest::attempt, &ResolveRequest::commit_ts, &ResolveRequest::keys, &ResolveRequest::may_ride,
+                     &ResolveRequest::staging_at>{};
   }
 };
 
 /// Every lock of the committed attempt is resolved: its record may go in its time (P9). Done, and a hint only.
 struct ForgetRequest {
   Attempt attempt;
-  Bytes anchor;
+  Bytes anchor;               // or a key with a receipt (P19)
+  std::vector<Bytes> more{};  // further keys with receipts; those of other ranges are ignored
 
   bool operator==(const ForgetRequest&) const = default;
-  static constexpr auto fields() { return FieldList<&ForgetRequest::attempt, &ForgetRequest::anchor>{}; }
+  static constexpr auto fields() { return FieldList<&ForgetRequest::attempt, &ForgetRequest::anchor, &ForgetRequest::more>{}; }
 };
 
 /// The transaction unlocks this key, or waits for it no longer. Done, and a hint only: else K10 has it unlocked. A commit or prepare that
@@ -666,6 +689,7 @@ struct Behind {
 };
 
 using RangeReply = std::variant<Error, Redirect, ReadReply, CommitReply, SettleReply, PrepareReply, RecoverReply, QueryLocksReply, Done,
-                                Locked, SplitReply, FindLocksReply, ChangeReplicasReply, GiveWay, Behind, ListLocksReply, UnprovenLock>;
+                                Locked, SplitReply, FindLocksReply, ChangeReplicasReply, GiveWay, Behind, ListLocksReply, UnprovenLock,
+                                BoundReply>;
 
 }  // namespace ddb::proto

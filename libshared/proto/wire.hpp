@@ -84,6 +84,21 @@ struct ClientRequest {
   }
 };
 
+/// P21: several requests to one node, which takes them in order and answers each by itself. From level 9 on.
+struct RequestBatch {
+  std::vector<ClientRequest> requests;
+
+  bool operator==(const RequestBatch&) const = default;
+  static constexpr auto fields() { return FieldList<&RequestBatch::requests>{}; }
+};
+
+/// P21: how long a request may wait in its sender for others to the same node. Not sent.
+enum class Urgency : uint8_t {
+  now,
+  this_turn,  // of the event loop
+  lazy,       // a few milliseconds
+};
+
 /// `body` is the matching RangeReply, OracleReply or AdminReply. A watch has many replies to one request.
 struct ClientReply {
   uint64_t id = 0;
@@ -261,7 +276,8 @@ struct RestRound {
 /// 7: regional clocks
 /// 8: stores keep their rows in runs (LS10), and transaction records inline (P15)
 /// 9: the oracle's log has staged transactions (O4); roles have a metadata key each; the nodes' copy of a large schema does not list
-///    its keys (N7); increments store only changed metadata (J33); thresholds by key (F16); scans carry programs
+///    its keys (N7); increments store only changed metadata (J33); thresholds by key (F16); scans carry programs;
+///    riders, receipts and batches of requests (P18, P19, P21)
 constexpr uint32_t program_level = 9;
 
 /// How much room a store's disk has (A7). Numbers are on the wire.
@@ -293,6 +309,6 @@ struct PeerBatch {
   }
 };
 
-using Packet = std::variant<Hello, ClientRequest, ClientReply, PeerBatch, FoundingMessage, Forwarding, Ping>;
+using Packet = std::variant<Hello, ClientRequest, ClientReply, PeerBatch, FoundingMessage, Forwarding, Ping, RequestBatch>;
 
 }  // namespace ddb::proto

@@ -90,13 +90,15 @@ struct ResolveCommand {
   proto::Attempt attempt;
   std::optional<Timestamp> commit_ts;
   std::vector<Bytes> keys;
+  std::optional<Bytes> staging_at{};  // P19: each lock leaves a receipt, which names this anchor
 
   static constexpr auto fields() {
-    return FieldList<&ResolveCommand::attempt, &ResolveCommand::commit_ts, &ResolveCommand::keys>{};
+    return FieldList<&ResolveCommand::attempt, &ResolveCommand::commit_ts, &ResolveCommand::keys, &ResolveCommand::staging_at>{};
   }
 };
 
 /// No lock of these committed attempts is left: their records go with the threshold (P9), or at once if they are inline too (P15).
+/// A name may also be that of a receipt, which goes at once (P19).
 struct ForgetCommand {
   struct Name {
     proto::Attempt attempt;
@@ -210,8 +212,9 @@ struct DataCommand {
   uint64_t split = 0;  // the split version it was evaluated at (D2)
   CommandBody body;
   uint32_t level = 0;  // what all replicas know (UP2): what it writes has no field that is newer
+  std::vector<CommandBody> riders{};  // P18: they decide, resolve or forget, and are applied before `body`
 
-  static constexpr auto fields() { return FieldList<&DataCommand::split, &DataCommand::body, &DataCommand::level>{}; }
+  static constexpr auto fields() { return FieldList<&DataCommand::split, &DataCommand::body, &DataCommand::level, &DataCommand::riders>{}; }
 };
 
 }  // namespace ddb::range

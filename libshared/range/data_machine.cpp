@@ -13,11 +13,17 @@
 #include "mvcc/key.hpp"
 #include "proto/within.hpp"
 #include "range/evaluate_batch.hpp"
+#include "range/evaluate_current.hpp"
 #include "replica/check_request.hpp"
 
 namespace ddb::range {
 
 namespace {
+
+constexpr uint32_t level_of_riders = 9;       // proto::program_level
+constexpr size_t rider_bytes_max = 16 << 10;  // of its request
+constexpr Duration contended_wait_min = std::chrono::milliseconds{4};  // P21: longer than an outcome takes that is sent at once
+constexpr Duration contention_lasts = std::chrono::seconds{1};
 
 /// OV13: a few floors of records stay, because forgetting one refuses all older attempts of the range (V2).
 size_t ageing_bytes_of(const mvcc::TimestampCache& record_floor) { return record_floor.bytes() > 2048 ? record_floor.bytes() : 0; }
@@ -147,6 +153,11 @@ proto::Attempt attempt_of(const proto::RangeRequestBody& body) {
                     body);
 }
 
+/// K1.
+Duration lock_patience(const DataOptions& options, const proto::RangeRequestBody& waiter, const proto::Attempt& holder) {
+  return attempt_of(waiter).id <= holder.id ? options.lock_patience_older : options.lock_patience_younger;
+}
+
 }  // namespace
 
 DataMachine::DataMachine(replica::MachineHost& host, const DataOptions& options)
@@ -191,14 +202,13 @@ void DataMachine::apply(LogIndex index, Term term, BytesView bytes, std::optiona
   if (!taken) return host_.postpone_entry();
   const bool done = *taken;
   columns_.invalidate(out);
-  if (done) note_growth(*command);
-  if (done) changes_.applied(command->body, host_);
-  if (done) reshape(command->body);
-  if (done) follow_rows(command->body, cookie.has_value());
-  if (done && is_urgent(command->body)) host_.hurry_followers();
-  if (done && floor_known_) remember_writes(*command);
+  if (done) {
+    for (const CommandBody& rider : command->riders) note_applied(rider, cookie.has_value());
+    note_applied(command->body, cookie.has_value());
+  }
   if (pending() < was_pending && floor_known_) note_decided();
   if (!cookie) return;
+  if (!command->riders.empty()) answer_riders(riders_.take(*cookie), done);
   if (*cookie == upkeep_) return upkeep_applied(*command);
   const auto task = tasks_.find(*cookie);
   if (task == tasks_.end()) return;
@@ -206,7 +216,21 @@ void DataMachine::apply(LogIndex index, Term term, BytesView bytes, std::optiona
   if (!done) return finish(task->first, redirect_for(task->second.request));
   if (const auto* prepare = std::get_if<PrepareCommand>(&command->body); prepare != nullptr && prepare->record == proto::RecordKind::pending)
     renewed_[transaction_key(prepare->anchor, prepare->attempt.id)] = host_.now();
-  answer(task->first, task->second, reply_to(task->second.request.body, command->body, host_.descriptor()));
+  proto::RangeReply told = reply_to(task->second.request.body, command->body, host_.descriptor());
+  if (auto* prepared = std::get_if<proto::PrepareReply>(&told); prepared != nullptr && takes_riders()) {
+    prepared->takes_riders = true;
+    prepared->is_contended = row_locks_.waiters() > 0 || latches_.is_awaited(task->first) || host_.now() < contended_until_;
+  }
+  answer(task->first, task->second, std::move(told));
+}
+
+void DataMachine::note_applied(const CommandBody& command, bool is_own) {
+  note_growth(command);
+  changes_.applied(command, host_);
+  reshape(command);
+  follow_rows(command, is_own);
+  if (is_urgent(command)) host_.hurry_followers();
+  if (floor_known_) remember_writes(command);
 }
 
 bool DataMachine::is_split_or_merge(BytesView bytes) const {
@@ -215,10 +239,10 @@ bool DataMachine::is_split_or_merge(BytesView bytes) const {
                      std::holds_alternative<AbsorbCommand>(command->body));
 }
 
-void DataMachine::note_growth(const DataCommand& command) {
+void DataMachine::note_growth(const CommandBody& command) {
   replica::Load* load = host_.load();
   if (load == nullptr) return;
-  const auto rows = growth_.count(command.body, host_.now());
+  const auto rows = growth_.count(command, host_.now());
   if (rows.all > 0) load->grew(rows.all, rows.in_order, host_.now());
 }
 
@@ -248,7 +272,7 @@ void DataMachine::replicas_changed(uint64_t cookie) {
 
 // The leader
 
-void DataMachine::remember_writes(const DataCommand& command) {
+void DataMachine::remember_writes(const CommandBody& command) {
   const auto resolved = [&](const std::vector<Bytes>& keys, std::optional<Timestamp> commit_ts) {
     if (commit_ts) last_commit_ = std::max(last_commit_, *commit_ts);
     for (const Bytes& key : keys) {
@@ -263,7 +287,7 @@ void DataMachine::remember_writes(const DataCommand& command) {
                         [&](const DecideCommand& c) { resolved(c.keys, c.commit_ts); },
                         [&](const ResolveCommand& c) { resolved(c.keys, c.commit_ts); },
                         [](const auto&) {}},
-             command.body);
+             command);
 }
 
 /// T1: nobody knows the keys of these locks.
@@ -288,7 +312,6 @@ void DataMachine::age_caches() {
   verdicts_.clear();
   committed_.clear();
   ready_.shrink_to_fit();
-  resolved_.shrink_to_fit();
 }
 
 void DataMachine::became_leader() {
@@ -311,7 +334,7 @@ void DataMachine::lost_leadership() {
   unlocked_.clear();
   sweeper_.reset();
   renewed_.clear();
-  resolved_.clear();
+  riders_ = {};
   ready_.clear();
   floor_.clear();
   record_floor_.clear();
@@ -353,7 +376,7 @@ void DataMachine::request(replica::RequestToken from, BytesView body, env::DiskW
   }
   if (!is_routed(*request)) return reply(from, redirect_for(*request));
   if (const auto* done = std::get_if<proto::ForgetRequest>(&request->body)) {
-    forget(*done);
+    riders_.forget(*done);
     return reply(from, proto::Done{});
   }
   if (const auto told = about_rows(request->body)) {
@@ -365,6 +388,8 @@ void DataMachine::request(replica::RequestToken from, BytesView body, env::DiskW
     return reply(from, overloaded());
   }
   note_committed(request->body);
+  if (auto* read = std::get_if<proto::ReadRequest>(&request->body); read != nullptr && read->wants_current && read->newest && !clock_->is_on())
+    read->read_ts = std::max({read->read_ts, last_commit_, heard_});  // P20
   const TaskId id = ++last_id_;
   task_bytes_ += body.size();
   Task& task = tasks_.try_emplace(tasks_.end(), id, from, std::move(*request), body.size())->second;
@@ -461,7 +486,7 @@ void DataMachine::latch(TaskId id, Task& task) {
   if (awaits_rows(id, task) || passes_holders(id, task)) return;
   bool granted = false;
   if (const auto reading = reading_of(task.request.body, task.moved_from && DDB_KEEPS("K16.latch"))) {
-    const bool passes_key = committed_row(task).has_value();  // K17
+    const bool passes_key = !riders_.was_used() && committed_row(task);  // K17; with P18, a write may be passing that lock
     granted = !DDB_KEEPS("R1") || latches_.wait(id, passes_key ? no_keys : *reading->keys, reading->spans);
     if (!granted || passes_key) raise_floor(task);
     if (passes_key) host_.hurry();  // B5: its commit will need the key
@@ -478,10 +503,15 @@ void DataMachine::raise_floor(const Task& task) {
   if (!reading || !DDB_KEEPS("R3")) return;
   for (const Bytes& key : *reading->keys) reading->ts ? floor_.raise(key, reading->ts) : floor_.raise_to_now(key);
   for (const env::KeySpan& span : reading->spans) env::is_point(span) ? floor_.raise(span.start, reading->ts) : floor_.raise(span, reading->ts);
+  const auto* read = std::get_if<proto::ReadRequest>(&task.request.body);
+  if (read == nullptr || !read->wants_current || task.fresh || !DDB_KEEPS("P20.open")) return;
+  for (const Bytes& key : *reading->keys) floor_.raise_to_now(key);
+  for (const env::KeySpan& span : reading->spans) floor_.raise_to_now(span);
 }
 
 void DataMachine::applied() {
   if (barred() && !tasks_.empty()) begin_anew();
+  if (riders_.was_used()) answer_riders(riders_.take_outdated(host_.descriptor().epoch.split), false);
   std::vector<TaskId> waiters;
   for (const Bytes& key : std::exchange(unlocked_, {})) lock_waits_.opened(key, waiters);
   if (std::exchange(all_unlocked_, false)) lock_waits_.expire(Instant::max(), waiters);
@@ -543,6 +573,7 @@ void DataMachine::confirmed(uint64_t cookie) {
 
 /// Mostly the beginning of lost_leadership(), which answers everybody else.
 void DataMachine::dropped(uint64_t cookie) {
+  answer_riders(riders_.take(cookie), false);
   if (cookie == leases_.cookie) {
     leases_.cookie = 0;
     for (const TaskId id : std::exchange(leases_.asked, {})) finish(id, redirect(tasks_.at(id).proposed));
@@ -573,7 +604,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
       offer_lease(std::get<proto::ReadRequest>(task.request.body), *read);
       read->busy = task.busy;
       if (task.lock_floor > std::get<proto::ReadRequest>(task.request.body).read_ts) read->lock_floor = task.lock_floor;
-      read->is_newest = std::get<proto::ReadRequest>(task.request.body).wants_newest;
+      read->is_newest |= std::get<proto::ReadRequest>(task.request.body).wants_newest;
       if (task.moved_from) tell_move(task, *read);
       share_rest(std::get<proto::ReadRequest>(task.request.body), *read);
     }
@@ -598,25 +629,21 @@ void DataMachine::evaluate(TaskId id, Task& task) {
 }
 
 Verdict DataMachine::verdict_of(const Task& task, mvcc::KeySampler* passed) {
-  const CommitContext context{host_.state(), floor_, record_floor_, recent_, record(), task.fresh, task.progress.get()};
+  const CommitContext context{host_.state(), floor_, record_floor_, recent_, record(), task.fresh, task.progress.get(), &riders_};
   return std::visit(
-      Overloaded{[&](const proto::ReadRequest& r) -> Verdict {
-                   if (!r.spans.empty())
-                     return evaluate_batch({host_.state(), record(), host_.descriptor().span, read_limits(r), passed, recent_.tombstones(), &floor_, &latches_}, r);
-                   return evaluate_read(host_.state(), r, record(), read_limits(r), task.fresh, floor_, {passed, &recent_, columns_});
-                 },
+      Overloaded{[&](const proto::ReadRequest& r) { return verdict_of_read(context, r, passed); },
                  [&](const proto::CommitRequest& r) { return evaluate_commit(context, r); },
                  [&](const proto::SettleRequest& r) { return evaluate_settle(context, r); },
                  [&](const proto::PrepareRequest& r) {
                    return evaluate_prepare(context, r, r.large && host_.level() >= replica::level_of_tentatives ? &options_.tentative : nullptr);
                  },
-                 [&](const proto::ValidateRequest& r) -> Verdict { return evaluate_validate(context, r); },
+                 [&](const proto::ValidateRequest& r) -> Verdict { return r.wants_bound ? evaluate_bound(context, r) : evaluate_validate(context, r); },
                  [&](const proto::DecideRequest& r) { return evaluate_decide(context, r, host_.level()); },
                  [&](const proto::RecoverRequest& r) { return evaluate_recover(context, r, is_abandoned(r), postponed_.of(r.attempt)); },
                  [&](const proto::QueryLocksRequest& r) -> Verdict { return evaluate_query(context, r); },
                  [&](const proto::FindLocksRequest& r) -> Verdict { return evaluate_find_locks(context, r); },
                  [&](const proto::ResolveRequest& r) {
-                   verdicts_.note(r.attempt, r.commit_ts);
+                   if (!r.staging_at) verdicts_.note(r.attempt, r.commit_ts);  // K4 leaves no receipts
                    return evaluate_resolve(context, r);
                  },
                  [&](const proto::SplitRequest& r) { return evaluate_split(host_, record(), r); },
@@ -624,6 +651,18 @@ Verdict DataMachine::verdict_of(const Task& task, mvcc::KeySampler* passed) {
                  [&](const proto::AheadRequest& r) { return evaluate_ahead(r); },
                  [&](const auto&) -> Verdict { return proto::RangeReply{proto::Done{}}; }},
       task.request.body);
+}
+
+Verdict DataMachine::verdict_of_read(const CommitContext& context, const proto::ReadRequest& read, mvcc::KeySampler* passed) {
+  const ReadLimits limits = read_limits(read);
+  Verdict verdict =
+      read.spans.empty()
+          ? evaluate_read(host_.state(), read, record(), limits, context.fresh, floor_, {passed, &recent_, columns_, &riders_})
+          : evaluate_batch({host_.state(), record(), host_.descriptor().span, limits, passed, recent_.tombstones(), &floor_, &latches_, &riders_}, read);
+  auto* rows = read.wants_current && !clock_->is_on() ? std::get_if<proto::ReadReply>(std::get_if<proto::RangeReply>(&verdict)) : nullptr;
+  if (rows != nullptr)
+    verdict = confirm_current(context, read, std::move(*rows), floor_known_ ? std::max(last_commit_, term_floor_) : Timestamp{UINT64_MAX});
+  return verdict;
 }
 
 /// Whoever hears that takes the attempt for aborted. So it is, also for a copy that comes when there is room again (V5).
@@ -638,6 +677,9 @@ void DataMachine::refuse_full(TaskId id, Task& task, Error full) {
 void DataMachine::propose(TaskId id, Task& task, CommandBody command) {
   const auto* prepare = std::get_if<PrepareCommand>(&command);
   if (prepare != nullptr && prepare->tentative && options_.needs) options_.needs(replica::level_of_tentatives);
+  if (task.bytes <= rider_bytes_max && riders_.admits(task.request.body, command) && takes_riders()) return hold_rider(id, task, std::move(command));
+  if (is_client_write(command) && (riders_.any_waiting() || (riders_.any_to_forget() && takes_riders())))
+    return proposed(id, task, propose_with_riders(id, std::move(command)));
   const bool defers = may_defer(id, command);
   const auto index = host_.propose(encode_command(std::move(command)), id);
   if (index && defers) host_.defer();
@@ -675,14 +717,15 @@ void DataMachine::hand_over(TaskId id, Task& task, const proto::LeadRequest& req
 
 /// K1: bounded, and without latches. The older one finds out soon, so of two that wait for each other one yields.
 void DataMachine::await_lock(TaskId id, Task& task, const proto::Locked& locked) {
-  const bool older = attempt_of(task.request.body).id <= locked.attempt.id;
   unlatch(id, task);
   task.confirmed = false;
   if (!task.waits_until) {
-    task.waits_until = host_.now() + (older ? options_.lock_patience_older : options_.lock_patience_younger);
+    task.waits_until = host_.now() + lock_patience(options_, task.request.body, locked.attempt);
   }
   lock_waits_.add(id, locked.keys.front(), *task.waits_until);
-  hasten(locked);
+  if (!riders_.has(locked.attempt)) return hasten(locked);
+  if (riders_.any_waiting()) flush_riders();
+  host_.hurry();
 }
 
 /// K4. By a request like any other: whoever sends the same meanwhile finds nothing left to do.
@@ -737,21 +780,47 @@ void DataMachine::sweep() {
   });
 }
 
-void DataMachine::forget(const proto::ForgetRequest& request) {
-  if (resolved_.size() < options_.requests_max) resolved_.push_back({request.attempt, request.anchor});
+bool DataMachine::takes_riders() const { return options_.rider_patience > Duration{} && host_.level() >= level_of_riders; }
+
+/// P18. Those who wait for its locks pass them now, or flush it.
+void DataMachine::hold_rider(TaskId id, Task& task, CommandBody command) {
+  std::vector<TaskId> waiters;
+  const auto* decide = std::get_if<DecideCommand>(&command);
+  for (const Bytes& key : decide != nullptr ? decide->keys : std::get<ResolveCommand>(command).keys) lock_waits_.opened(key, waiters);
+  for (const TaskId waiter : waiters) {
+    const Task& waiting = tasks_.at(waiter);
+    const Instant since = *waiting.waits_until - lock_patience(options_, waiting.request.body, attempt_of(task.request.body));
+    if (host_.now() - since >= contended_wait_min) contended_until_ = host_.now() + contention_lasts;
+  }
+  const Timestamp commit_ts = riders_.add({id, std::move(command), host_.descriptor().epoch.split}, host_.now() + options_.rider_patience);
+  last_commit_ = std::max(last_commit_, commit_ts);
+  unlatch(id, task);
+  relatch(waiters, false);
 }
 
-/// Nobody waits for it, and at every tick it would cost a round of replication for nearly each transaction.
-void DataMachine::propose_forgetting() {
-  constexpr Duration interval = std::chrono::milliseconds{100};
-  if (resolved_.empty() || (host_.now() < next_forgetting_ && resolved_.size() < options_.requests_max / 8)) return;
-  next_forgetting_ = host_.now() + interval;
-  // A split may have come since: records of the other half change by its log alone, or its replicas would differ (H1).
-  std::erase_if(resolved_, [&](const auto& name) { return !codec::contains(host_.descriptor().span, name.anchor); });
-  if (resolved_.empty()) return;
-  if (!host_.propose(encode_command(ForgetCommand{resolved_}), ++last_id_)) return;
-  host_.defer();
-  resolved_.clear();
+Result<LogIndex> DataMachine::propose_with_riders(TaskId cookie, CommandBody command) {
+  std::vector<CommandBody> carried = riders_.waiting();
+  if (riders_.any_to_forget() && is_client_write(command)) carried.emplace_back(riders_.forgetting(host_.descriptor().span));
+  auto index = host_.propose(encode_command(std::move(command), std::move(carried)), cookie);
+  if (index) riders_.board(cookie, host_.now());
+  return index;
+}
+
+/// Gives them an entry of their own. False: there is none, and a later tick tries again if it is needed.
+bool DataMachine::flush_riders() {
+  ForgetCommand command = riders_.forgetting(host_.descriptor().span);
+  const TaskId cookie = ++last_id_;
+  if (!command.records.empty() || riders_.any_waiting()) return propose_with_riders(cookie, std::move(command)).has_value();
+  riders_.board(cookie, host_.now());
+  return false;
+}
+
+void DataMachine::answer_riders(const std::vector<Riders::Rider>& riders, bool are_applied) {
+  for (const Riders::Rider& rider : riders) {
+    Task& task = tasks_.at(rider.task);
+    if (are_applied) answer(rider.task, task, reply_to(task.request.body, rider.command, host_.descriptor()));
+    else finish(rider.task, redirect_for(task.request));
+  }
 }
 
 /// L1, D5: the lease is looked at again; without it, the quorum.
@@ -809,7 +878,7 @@ void DataMachine::reply(replica::RequestToken to, const proto::RangeReply& what)
 }
 
 /// At once as long as it gets: what a load writes stays in memory for a while, and would be copied as it grows.
-Bytes DataMachine::encode_command(CommandBody body) const {
+Bytes DataMachine::encode_command(CommandBody body, std::vector<CommandBody> riders) const {
   constexpr size_t around_each = 10;
   size_t bytes = 0;
   const auto count = [&](const auto& writes) {
@@ -820,7 +889,7 @@ Bytes DataMachine::encode_command(CommandBody body) const {
   Bytes out;
   out.reserve(bytes);
   codec::Packer packer{out};
-  codec::pack(packer, DataCommand{host_.descriptor().epoch.split, std::move(body), host_.level()});
+  codec::pack(packer, DataCommand{host_.descriptor().epoch.split, std::move(body), host_.level(), std::move(riders)});
   return out;
 }
 

@@ -1,7 +1,7 @@
 // The state machine of a range: versions of rows, locks and records of transactions.
 //
 // The leader evaluates requests, every replica applies commands. Parts: data_state (what commands change),
-// evaluate_read, evaluate_commit, evaluate_record, latches, lock_waits, row_locks, sweeper, collector. Here is the order of things, and who
+// evaluate_read, evaluate_commit, evaluate_record, latches, lock_waits, riders, row_locks, sweeper, collector. Here is the order of things, and who
 // waits for what:
 //
 //   request -> known -> latched -> leased -> evaluated -> answered                  a read, a settle, a refusal
@@ -48,6 +48,7 @@
 #include "range/lock_succession.hpp"
 #include "range/lock_waits.hpp"
 #include "range/merge.hpp"
+#include "range/riders.hpp"
 #include "range/row_locks.hpp"
 #include "range/split.hpp"
 #include "range/sweeper.hpp"
@@ -73,6 +74,7 @@ struct DataOptions {
   // V4: a PENDING record that its coordinator neither decides nor renews for this long is aborted by who meets its locks.
   // M3: a range that is frozen for so long has been left alone. Readers wait for both, so it is well below their timeout.
   Duration pending_patience = std::chrono::seconds{5};
+  Duration rider_patience{};  // P18: how long a rider waits for an entry; zero: the range takes none
   ReadLimits read;
   RowLockOptions row_locks;
   SweepOptions sweep;
@@ -210,9 +212,10 @@ class DataMachine : public replica::Machine {
   void note_miss(const proto::RangeRequestBody& body);
   ReadLimits read_limits(const proto::ReadRequest& read) const;
 
-  void note_growth(const DataCommand& command);
+  void note_applied(const CommandBody& command, bool is_own);
+  void note_growth(const CommandBody& command);
   void reshape(const CommandBody& done);
-  void remember_writes(const DataCommand& command);
+  void remember_writes(const CommandBody& command);
   void note_decided();
   void share_rest(const proto::ReadRequest& request, proto::ReadReply& reply);
   bool has_reached(const std::optional<proto::ReadIndex>& index) const;
@@ -273,6 +276,7 @@ class DataMachine : public replica::Machine {
   void ask_lease();
   void evaluate(TaskId id, Task& task);
   Verdict verdict_of(const Task& task, mvcc::KeySampler* passed);
+  Verdict verdict_of_read(const CommitContext& context, const proto::ReadRequest& read, mvcc::KeySampler* passed);
   void refuse_full(TaskId id, Task& task, Error full);
   void propose(TaskId id, Task& task, CommandBody command);
   void proposed(TaskId id, Task& task, const Result<LogIndex>& index);
@@ -285,8 +289,11 @@ class DataMachine : public replica::Machine {
   bool is_abandoned(const proto::RecoverRequest& request) const;
   void note_renewal(const proto::RangeRequestBody& body);
   void sweep();
-  void forget(const proto::ForgetRequest& request);
-  void propose_forgetting();
+  bool takes_riders() const;
+  void hold_rider(TaskId id, Task& task, CommandBody command);
+  Result<LogIndex> propose_with_riders(TaskId cookie, CommandBody command);
+  bool flush_riders();
+  void answer_riders(const std::vector<Riders::Rider>& riders, bool are_applied);
   void finish(TaskId id, const proto::RangeReply& what);
   void begin_anew();
   void watch_freeze();
@@ -298,7 +305,7 @@ class DataMachine : public replica::Machine {
   proto::Redirect redirect(bool in_doubt = false) const;
   proto::Redirect redirect_for(const proto::RangeRequest& request) const;
   void reply(replica::RequestToken to, const proto::RangeReply& what);
-  Bytes encode_command(CommandBody body) const;
+  Bytes encode_command(CommandBody body, std::vector<CommandBody> riders = {}) const;
   std::optional<Error> hold_back(uint32_t level, Code code, const std::string& what) const;
 
   void discard_aborted();
@@ -346,8 +353,8 @@ class DataMachine : public replica::Machine {
   std::map<Bytes, Instant> renewed_;          // when a PENDING record was written or renewed last, if that was lately
   Instant term_began_{};                      // since then, this leader has heard the renewals for all its keys
   proto::Postponements postponed_;            // J3: of the PENDING records here
-  std::vector<ForgetCommand::Name> resolved_; // records to be marked so, all in one entry
-  Instant next_forgetting_{};                 // when that entry may be proposed
+  Riders riders_;
+  Instant contended_until_{};                 // P21: a request has waited for the outcome of an attempt shortly before
   std::vector<TaskId> ready_;  // to go on, in order
   mvcc::TimestampCache floor_;
   mvcc::TimestampCache record_floor_;

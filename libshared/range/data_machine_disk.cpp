@@ -30,7 +30,7 @@ std::optional<bool> DataMachine::change_state(const proto::Base& at, const DataC
   const auto change = [&] { return state_.apply(at, command, host_.descriptor(), host_.state(), out); };
   const bool reads_rows =
       !std::holds_alternative<CommitCommand>(command.body) && !std::holds_alternative<AbsorbCommand>(command.body);
-  if (!reads_rows || !host_.may_postpone_entry()) return change();
+  if ((!reads_rows && command.riders.empty()) || !host_.may_postpone_entry()) return change();
   DataState before = state_;
   const bool is_taken = apply_disk_.compute(host_.state(), env::Priority::foreground, [&] {
     const bool done = change();
@@ -45,13 +45,16 @@ std::optional<bool> DataMachine::change_state(const proto::Base& at, const DataC
 
 /// A leader reads for many requests at once. A follower that read for one entry at a time would fall behind it.
 void DataMachine::read_ahead_in_log() {
+  const auto touch = [&](const CommandBody& body) {
+    if (const auto* decide = std::get_if<DecideCommand>(&body)) touch_versions(host_.state(), decide->keys, decide->commit_ts);
+    if (const auto* resolve = std::get_if<ResolveCommand>(&body))
+      touch_versions(host_.state(), resolve->keys, resolve->commit_ts);
+  };
   for (const BytesView bytes : host_.next_commands()) {
     const auto command = codec::decode<DataCommand>(bytes);
     if (!command) return;
-    if (const auto* decide = std::get_if<DecideCommand>(&command->body))
-      touch_versions(host_.state(), decide->keys, decide->commit_ts);
-    if (const auto* resolve = std::get_if<ResolveCommand>(&command->body))
-      touch_versions(host_.state(), resolve->keys, resolve->commit_ts);
+    touch(command->body);
+    std::ranges::for_each(command->riders, touch);
   }
 }
 

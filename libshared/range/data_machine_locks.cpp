@@ -24,8 +24,8 @@ Error long_queue(BytesView key) {
           Bytes{key}};
 }
 
-/// K6, P16.
-bool may_move(const proto::ReadRequest& read) { return read.update_id || read.wants_newest; }
+/// K6, P16, P20.
+bool may_move(const proto::ReadRequest& read) { return read.update_id || read.wants_newest || read.wants_current; }
 
 /// Of a commit or a prepare.
 const std::vector<env::Write>* writes_of(const proto::RangeRequestBody& body, proto::Attempt& attempt, bool& minds_locks) {
@@ -160,7 +160,9 @@ void DataMachine::tell_move(const Task& task, proto::ReadReply& reply) {
   proto::ValidateRequest validate{
       .attempt = {read.update_id, read.read_ts}, .read_ts = task.moved_from, .at = read.read_ts, .read_spans = {}};
   std::ranges::transform(read.earlier, std::back_inserter(validate.read_spans), env::point_span);
-  const CommitContext context{host_.state(), floor_, record_floor_, recent_, record(), task.fresh};
+  for (size_t i = 0; i < std::min(read.earlier.size(), read.earlier_cells.size()); ++i)
+    validate.read_spans[i].cells = read.earlier_cells[i];
+  const CommitContext context{host_.state(), floor_, record_floor_, recent_, record(), task.fresh, nullptr, &riders_};
   const auto is_valid = [&] {
     return std::holds_alternative<proto::Done>(evaluate_validate(context, validate));
   };  // never after a miss

@@ -39,7 +39,8 @@ bool DataMachine::has_reached(const std::optional<proto::ReadIndex>& index) cons
 /// Whether it can be answered by what is closed here: at the leader any read can.
 bool DataMachine::asks_the_past(const proto::RangeRequestBody& body) const {
   const auto* read = std::get_if<proto::ReadRequest>(&body);
-  return read != nullptr && read->read_ts && !read->update_id && !read->wants_newest && (read->anywhere || host_.leads());
+  return read != nullptr && read->read_ts && !read->update_id && !read->wants_newest && !read->wants_current &&
+         (read->anywhere || host_.leads());
 }
 
 /// Behind: not here, or not yet. Else it is what any leader would say, now or later. A frozen range can tell its past as well: whoever

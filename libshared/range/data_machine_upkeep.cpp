@@ -19,7 +19,7 @@ void DataMachine::tick() {
   if (wants_upkeep()) host_.lease_valid() ? follow_collector() : wake_for_upkeep();
   discard_aborted();
   hurry_collection();
-  propose_forgetting();
+  if (riders_.is_due(host_.now()) && flush_riders()) host_.defer();
   if (DDB_KEEPS("V4")) sweep();
   std::erase_if(renewed_, [&](const auto& last) { return host_.now() - last.second > options_.pending_patience; });
   std::vector<TaskId> waiters;

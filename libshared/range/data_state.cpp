@@ -90,13 +90,14 @@ bool DataState::apply(const proto::Base& at, const DataCommand& command, const p
                       env::State& state, env::WriteBatch& out) {
   if (!takes(command, descriptor)) return false;
   level_ = command.level;
+  for (const CommandBody& rider : command.riders) write_rider(rider, state, out);
   std::visit(Overloaded{[&](const CommitCommand& c) { write(c, out); },
                         [&](const ThresholdCommand& c) { write(c); },
                         [&](const CollectCommand& c) { write(c, state, out); },
                         [&](const EraseSpanCommand& c) { write(c, descriptor.span, state, out); },
                         [&](const PrepareCommand& c) { write(c, state, out); },
                         [&](const DecideCommand& c) { write(c, state, out); },
-                        [&](const ResolveCommand& c) { resolve(c.attempt, c.commit_ts, c.keys, state, out); },
+                        [&](const ResolveCommand& c) { write(c, state, out); },
                         [&](const ForgetCommand& c) { write(c, state, out); },
                         [&](const SplitCommand& c) { write(c, descriptor, state, out); },
                         [&](const CheckCommand& c) { write(at.index, c); },
@@ -167,8 +168,9 @@ void DataState::write(const DecideCommand& command, env::State& state, env::Writ
   const Bytes key = transaction_key(command.anchor, command.attempt.id);
   const auto stored = state.get(env::Table::txn, key);
   const auto record = stored ? decode_record(key, *stored) : Result<TransactionRecord>{};
-  // Latched from evaluation to here: where it is not so, this replica's rows are damaged, and H1 will find out.
-  if (!record || record->c0 != command.attempt.c0) return;
+  // A rider holds no latch (P18), so it may race with a recovery. The locks of the second must go all the same: its entry may replace them.
+  if (!record || record->c0 != command.attempt.c0 || record->state == TransactionRecord::State::committed)
+    return command.commit_ts ? resolve(command.attempt, command.commit_ts, command.keys, state, out) : void();
   if (!command.commit_ts) {
     decide_tentative(command.attempt, std::nullopt, state, out);
     // V2: the floor that the leader raised, and every later leader's, keeps the attempt aborted.
@@ -184,9 +186,29 @@ void DataState::write(const DecideCommand& command, env::State& state, env::Writ
   resolve(command.attempt, command.commit_ts, command.keys, state, out, command.inlines_record ? &command.anchor : nullptr);
 }
 
-/// `inline_anchor`: the key whose version gets the attempt's record (P15); may be null.
+void DataState::write(const ResolveCommand& command, env::State& state, env::WriteBatch& out) {
+  resolve(command.attempt, command.commit_ts, command.keys, state, out, nullptr, command.staging_at ? &*command.staging_at : nullptr);
+}
+
+/// P18.
+void DataState::write_rider(const CommandBody& rider, env::State& state, env::WriteBatch& out) {
+  if (const auto* forget = std::get_if<ForgetCommand>(&rider)) return write(*forget, state, out);
+  if (const auto* resolution = std::get_if<ResolveCommand>(&rider)) return write(*resolution, state, out);
+  const auto* decide = std::get_if<DecideCommand>(&rider);
+  DDB_ASSERT(decide != nullptr);
+  write(*decide, state, out);
+}
+
+/// P19. The key may have the record of an earlier attempt with another anchor, which can never commit (P11).
+void DataState::put_receipt(const Bytes& key, const TransactionRecord& receipt, env::State& state, env::WriteBatch& out) {
+  const auto stored = state.get(env::Table::txn, key);
+  if (stored && decode_record(key, *stored).value_or(TransactionRecord{}).c0 == receipt.c0) return;
+  if (DDB_KEEPS("P19")) put_record(key, stored, receipt, out);
+}
+
+/// `inline_anchor`: the key whose version gets the attempt's record (P15). `staging_at`: as ResolveCommand's. Both may be null.
 void DataState::resolve(const proto::Attempt& attempt, std::optional<Timestamp> commit_ts, const std::vector<Bytes>& keys,
-                        env::State& state, env::WriteBatch& out, const Bytes* inline_anchor) {
+                        env::State& state, env::WriteBatch& out, const Bytes* inline_anchor, const Bytes* staging_at) {
   decide_tentative(attempt, commit_ts, state, out);
   if (keys.empty()) return;
   // `state` does not show what this command has written: a key that is named twice would count twice (H1).
@@ -205,6 +227,8 @@ void DataState::resolve(const proto::Attempt& attempt, std::optional<Timestamp> 
     if (!lock || (DDB_KEEPS("V1") && lock->attempt != mvcc::Writer{attempt.id, attempt.c0})) continue;
     erase(env::Table::lock, record_.locks, key, *value, out);
     if (!commit_ts) continue;
+    if (staging_at != nullptr)
+      put_receipt(transaction_key(user_key, attempt.id), {TransactionRecord::State::receipt, attempt.c0, *commit_ts, {*staging_at}}, state, out);
     const Bytes stored = mvcc::version_key(key, *commit_ts);
     // A prepare that was sent again and came late locks what was resolved before: the version is there, and counts once (H1).
     if (versions.get(stored)) continue;
@@ -222,7 +246,9 @@ void DataState::write(const ForgetCommand& command, env::State& state, env::Writ
     if (!done.insert(key).second) continue;
     const auto stored = state.get(env::Table::txn, key);
     const auto record = stored ? decode_record(key, *stored) : Result<TransactionRecord>{};
-    if (!record || record->c0 != name.attempt.c0 || record->state != TransactionRecord::State::committed) continue;
+    if (!record || record->c0 != name.attempt.c0) continue;
+    if (record->state == TransactionRecord::State::receipt) erase(env::Table::txn, record_.records, key, *stored, out);
+    if (record->state != TransactionRecord::State::committed) continue;
     if (has_inline_record(state, name, record->commit_ts) || !DDB_KEEPS("P15")) erase(env::Table::txn, record_.records, key, *stored, out);
     else put_record(key, stored, {TransactionRecord::State::committed, record->c0, record->commit_ts, {}, true}, out);
   }

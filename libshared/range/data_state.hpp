@@ -39,7 +39,10 @@ class DataState {
   void write(const DecideCommand& command, env::State& state, env::WriteBatch& out);
   void write(const ForgetCommand& command, env::State& state, env::WriteBatch& out);
   void resolve(const proto::Attempt& attempt, std::optional<Timestamp> commit_ts, const std::vector<Bytes>& keys,
-               env::State& state, env::WriteBatch& out, const Bytes* inline_anchor = nullptr);
+               env::State& state, env::WriteBatch& out, const Bytes* inline_anchor = nullptr, const Bytes* staging_at = nullptr);
+  void write(const ResolveCommand& command, env::State& state, env::WriteBatch& out);
+  void write_rider(const CommandBody& rider, env::State& state, env::WriteBatch& out);
+  void put_receipt(const Bytes& key, const TransactionRecord& receipt, env::State& state, env::WriteBatch& out);
   void write_locks(const PrepareCommand& command, env::WriteBatch& out);
   void write_tentative(const PrepareCommand& command, env::WriteBatch& out);
   void decide_tentative(const proto::Attempt& decided, std::optional<Timestamp> commit_ts, env::State& state, env::WriteBatch& out);

@@ -6,8 +6,9 @@
 
 #include "base/rule.hpp"
 #include "codec/group_key.hpp"
-#include "codec/index_entry.hpp"
 #include "env/span.hpp"
+#include "proto/spans_read.hpp"
+#include "range/riders.hpp"
 
 namespace ddb::range {
 
@@ -16,9 +17,9 @@ namespace {
 /// A larger batch raises one floor over all its spans, which would otherwise displace the rest of the timestamp cache.
 constexpr size_t exact_floors_max = 64;
 
-Result<std::optional<codec::Selector>> open_batch_selector(const Bytes& select) {
+Result<std::optional<batch::Selector>> open_batch_selector(const Bytes& select) {
   if (select.empty()) return std::nullopt;
-  auto selector = codec::Selector::open(select);
+  auto selector = batch::Selector::open(select);
   if (!selector) return fail(Code::usage, selector.error().message);
   return *std::move(selector);
 }
@@ -57,10 +58,11 @@ class BatchEvaluation {
   bool raises_floor() const { return context_.floor != nullptr && DDB_KEEPS("R3"); }
 
   /// False: a lock is in the way. `value` stays empty if there is no row, or the selector drops it.
-  Result<bool> read_key(const Bytes& key, std::optional<codec::Selector>& selector, std::optional<Bytes>& value) {
+  Result<bool> read_key(const Bytes& key, std::optional<batch::Selector>& selector, std::optional<Bytes>& value) {
     if (selector && selector->gathers()) return fail(Code::usage, "a batch cannot add up single keys");
     ++examined_;
-    if (checks_locks()) {
+    const auto update = context_.riders != nullptr ? context_.riders->update_of(context_.state, key) : std::nullopt;  // P18
+    if (checks_locks() && !update) {
       const auto lock = locks_.at(key);
       if (!lock) return std::unexpected(lock.error());
       if (*lock && (*lock)->min_commit_ts <= request_.read_ts) return false;
@@ -70,7 +72,8 @@ class BatchEvaluation {
     const auto version = reader_.at(key, request_.read_ts);
     if (!version) return std::unexpected(version.error());
     if (!*version || (*version)->tombstone) return true;
-    const auto row = selector ? selector->take(key, (*version)->row) : Result<std::optional<BytesView>>{(*version)->row};
+    const BytesView whole = update && update->row && update->ts <= request_.read_ts ? BytesView{*update->row} : (*version)->row;
+    const auto row = selector ? selector->take(key, whole) : Result<std::optional<BytesView>>{whole};
     if (!row) return std::unexpected(row.error());
     if (*row) bytes_ += key.size() + value.emplace(**row).size();
     return true;
@@ -116,15 +119,10 @@ class BatchEvaluation {
 
   /// R8: the request has not waited for the latches of these rows.
   Result<void> follow_new_entries() {
-    Bytes key, logical;
     for (size_t i = reply_.followed.size(); i < reply_.rows.size(); ++i) {
       std::optional<Bytes>& row = reply_.followed.emplace_back();
-      BytesView entry = reply_.rows[i].key;
-      if (codec::is_stored_in_group(entry)) entry = logical = codec::logical_key(entry);
-      const BytesView parts = codec::row_parts_of_entry(entry, reply_.rows[i].value, request_.follow->index_columns);
-      key.assign(request_.follow->row_prefix).append(parts);
-      if (codec::is_logical(key)) key = codec::stored_key(key);
-      if (is_full() || parts.empty() || key.size() > env::user_key_bytes_max || !codec::contains(context_.range, key)) continue;
+      const Bytes key = proto::followed_key(*request_.follow, reply_.rows[i]);
+      if (is_full() || key.empty() || key.size() > env::user_key_bytes_max || !codec::contains(context_.range, key)) continue;
       if (request_.read_ts < context_.record.threshold_at(key)) continue;
       if (context_.latches != nullptr && context_.latches->is_held(key) && DDB_KEEPS("R8")) continue;
       if (auto read = read_key(key, row_selector_, row); !read) return std::unexpected(read.error());
@@ -138,8 +136,8 @@ class BatchEvaluation {
   mvcc::LockReader locks_;
   const uint32_t bytes_max_;
   const uint32_t examined_max_;
-  std::optional<codec::Selector> selector_;
-  std::optional<codec::Selector> row_selector_;
+  std::optional<batch::Selector> selector_;
+  std::optional<batch::Selector> row_selector_;
   uint64_t bytes_ = 0;
   uint32_t examined_ = 0;
   std::optional<env::KeySpan> hull_;  // of the spans whose floor is raised at the end

@@ -13,9 +13,10 @@ struct BatchContext {
   const ReadLimits& limits;
   mvcc::KeySampler* sampler = nullptr;        // gets the keys that are examined; may be null
   mvcc::TombstoneRuns* tombstones = nullptr;  // R9; may be null
-  // Both are null for a read at a closed timestamp (F13).
+  // These are null for a read at a closed timestamp (F13).
   mvcc::TimestampCache* floor = nullptr;
   const Latches* latches = nullptr;
+  const Riders* riders = nullptr;
 };
 
 /// Reads spans in their order until a limit is reached, and raises the floor of what it has read. A span stays unread if it has a lock

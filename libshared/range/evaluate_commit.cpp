@@ -8,7 +8,9 @@
 
 #include "base/rule.hpp"
 #include "env/span.hpp"
+#include "range/cell_check.hpp"
 #include "range/evaluate_record.hpp"
+#include "range/riders.hpp"
 
 namespace ddb::range {
 
@@ -111,14 +113,33 @@ std::span<const NewestVersion> known_unlocked(const CommitContext& context) {
 /// The result of an attempt that has missed. Nobody receives it.
 Error missed() { return {Code::try_again, "rows are being read from the disk", {}, {}}; }
 
+/// Since when the rows of a request have to be unchanged (P23).
+struct ReadSince {
+  Timestamp oldest;
+  const std::vector<proto::LockProof>& proofs;
+
+  Timestamp of(const Bytes& key) const {
+    for (const proto::LockProof& proof : std::ranges::equal_range(proofs, key, {}, &proto::LockProof::key))
+      if (proof.mode == env::LockMode::none) return std::max(oldest, proof.since);
+    return oldest;
+  }
+  /// Only a whole row and its marks can have a time of their own.
+  Timestamp of(const env::KeySpan& span) const {
+    if (proofs.empty() || span.cells != env::all_cells || span.end.empty()) return oldest;
+    return span.end <= env::shared_lock_of(span.start) + '\0' ? of(span.start) : oldest;
+  }
+};
+
 /// P3 and P5 for one key. `is_new`: it has no version. `known`: its newest version, and it has no lock; may be null.
 Checked<Written> check_key(mvcc::Reader& reader, mvcc::LockReader& locks, mvcc::TimestampCache::Lookups& floors, const env::Write& write,
-                           Timestamp read_ts, bool is_new, const NewestVersion* known) {
+                           Timestamp read_ts, bool is_new, const NewestVersion* known, const Riders* riders) {
   const auto lock = known != nullptr ? Result<std::optional<mvcc::Lock>>{} : locks.at(write.key);
   if (!lock) return std::unexpected(lock.error());
-  if (DDB_KEEPS("P3.lock") && *lock) return std::unexpected(locked_by(**lock, {write.key}));
-  const auto newest = known != nullptr ? *known : is_new ? NewestVersion{} : newest_of(reader, write.key);
+  const Timestamp riding = *lock && riders != nullptr ? riders->commit_of(write.key, **lock) : Timestamp{};
+  if (DDB_KEEPS("P3.lock") && *lock && !riding) return std::unexpected(locked_by(**lock, {write.key}));
+  auto newest = known != nullptr ? *known : is_new ? NewestVersion{} : newest_of(reader, write.key);
   if (!newest) return std::unexpected(newest.error());
+  if (riding && DDB_KEEPS("P18")) newest->ts = riding;
   if (DDB_KEEPS("P3") && newest->ts > read_ts) return std::unexpected(conflict_at(write.key, newest->ts));
   const int live_after = write.kind == env::WriteKind::erase ? 0 : 1;
   const Timestamp floor = DDB_KEEPS("P5") ? floors.at(write.key) : Timestamp{};
@@ -130,7 +151,7 @@ Checked<Written> check_key(mvcc::Reader& reader, mvcc::LockReader& locks, mvcc::
 
 /// P3 and P5 for all written keys, then the keys that must not exist. `each` gets what each key says.
 Checked<Timestamp> check_written(const CommitContext& context, mvcc::Reader& reader, const std::vector<env::Write>& writes,
-                                 Timestamp read_ts, Timestamp c0, const auto& each) {
+                                 const ReadSince& since, Timestamp c0, const auto& each) {
   Timestamp min_commit_ts = c0;
   const Bytes* exists = nullptr;
   const auto known = known_unlocked(context);
@@ -140,7 +161,7 @@ Checked<Timestamp> check_written(const CommitContext& context, mvcc::Reader& rea
   for (size_t i = 0, ahead = 0; i < writes.size() && ahead < keys_ahead_max; ++i) {
     const env::Write& write = writes[i];
     ahead += context.state.misses() > 0 ? 1 : 0;
-    const auto written = check_key(reader, locks, floors, write, read_ts, are_new, i < known.size() ? &known[i] : nullptr);
+    const auto written = check_key(reader, locks, floors, write, since.of(write.key), are_new, i < known.size() ? &known[i] : nullptr, context.riders);
     if (!written) return std::unexpected(written.error());
     if (written->exists && exists == nullptr) exists = &write.key;
     min_commit_ts = std::max(min_commit_ts, written->min_commit_ts);
@@ -149,7 +170,7 @@ Checked<Timestamp> check_written(const CommitContext& context, mvcc::Reader& rea
   if (context.state.misses() > 0) return std::unexpected(missed());  // before the request raises floors against itself
   if (exists == nullptr) return min_commit_ts;
   // P3 has passed: what is live now is live at read_ts. The answer is a read of that (R3).
-  context.floor.raise(*exists, read_ts);
+  context.floor.raise(*exists, since.of(*exists));
   return std::unexpected(Error{Code::exists, fmt::format("key {} exists", to_hex(*exists)), {}, *exists});
 }
 
@@ -160,6 +181,36 @@ void raise_floor(mvcc::TimestampCache& floor, const env::KeySpan& span, Timestam
 Result<std::optional<Bytes>> newer_in(const CommitContext& context, mvcc::Reader& reader, const env::KeySpan& span,
                                       Timestamp ts, Bytes* reached) {
   return context.recent.knows_since(ts) ? context.recent.newer_in(span, ts) : reader.newer_in(span, ts, reached);
+}
+
+/// CV1: as newer_in(), but it passes the rows in which the span's cells are unchanged. It stops at a miss, and returns no key then.
+Result<std::optional<Bytes>> changed_in(const CommitContext& context, mvcc::Reader& reader, CellCheck& cells, env::KeySpan span,
+                                        Timestamp ts, Bytes* reached) {
+  const bool is_listed = context.recent.knows_since(ts);
+  const std::vector<Bytes> listed = is_listed ? context.recent.all_newer_in(span, ts) : std::vector<Bytes>{};
+  for (size_t i = 0; !is_listed || i < listed.size(); ++i) {
+    auto newer = is_listed ? Result<std::optional<Bytes>>{listed[i]} : reader.newer_in(span, ts, reached);
+    if (!newer || !*newer) return newer;
+    const auto is_kept = cells.versions_keep(**newer, span.cells);
+    if (context.state.misses() > 0) {
+      if (reached != nullptr) *reached = mvcc::encode_key(**newer);
+      break;
+    }
+    if (!is_kept) return std::unexpected(is_kept.error());
+    if (!*is_kept) return newer;
+    span.start = **newer + '\0';
+  }
+  return std::nullopt;
+}
+
+/// CV2: the locks that may change what was read of the span, at or below `at`. None is passed unless all of them are known.
+Result<std::vector<mvcc::LockAt>> changing_locks(const CommitContext& context, CellCheck& cells, const env::KeySpan& span,
+                                                 const proto::Attempt& own, Timestamp at) {
+  auto locks = context.locks().in_the_way(span, at, {own.id, own.c0}, locks_named_max);
+  if (!locks || span.cells == env::all_cells || locks->size() >= locks_named_max) return locks;
+  if (!env::is_point(span) && context.record.tentatives.any(mvcc::Tentative::State::pending)) return locks;
+  std::erase_if(*locks, [&](const mvcc::LockAt& lock) { return cells.lock_keeps(lock, span.cells).value_or(false); });
+  return locks;
 }
 
 /// The first of the locks, and those of the same attempt.
@@ -184,17 +235,19 @@ Checked<> check_there(const CommitContext& context, mvcc::Reader& reader, const 
 }
 
 /// P4 for one span. `reached`: as of mvcc::Reader::newer_in().
-Checked<> check_unchanged(const CommitContext& context, mvcc::Reader& reader, const env::KeySpan& span, const proto::Attempt& own, Timestamp read_ts,
-                          Timestamp at, Bytes* reached = nullptr) {
-  const auto newer = newer_in(context, reader, span, read_ts, reached);
+Checked<> check_unchanged(const CommitContext& context, mvcc::Reader& reader, CellCheck& cells, const env::KeySpan& span,
+                          const proto::Attempt& own, Timestamp read_ts, Timestamp at, Bytes* reached = nullptr) {
+  const auto newer = span.cells == env::all_cells ? newer_in(context, reader, span, read_ts, reached)
+                                                  : changed_in(context, reader, cells, span, read_ts, reached);
   if (!newer) return std::unexpected(newer.error());
   if (DDB_KEEPS("P4") && *newer) {
     const auto newest = newest_of(reader, **newer);
     if (!newest) return std::unexpected(newest.error());
     return std::unexpected(conflict_at(**newer, newest->ts));
   }
-  const auto locks = context.locks().in_the_way(span, at, {own.id, own.c0}, locks_named_max);
+  const auto locks = changing_locks(context, cells, span, own, at);
   if (!locks) return std::unexpected(locks.error());
+  if (locks->size() == 1 && env::is_point(span) && is_visible(context.riders, locks->front(), read_ts)) return {};
   if (DDB_KEEPS("P4.lock") && !locks->empty()) return std::unexpected(locked_by(*locks));
   return {};
 }
@@ -210,11 +263,11 @@ void note_valid(const CommitContext& context, const env::KeySpan& part, bool is_
 }
 
 /// OV7: as check_unchanged() for the first span that is not known to be valid, from where the last attempt has missed.
-Checked<> resume_unchanged(const CommitContext& context, mvcc::Reader& reader, const env::KeySpan& span, const proto::Attempt& own, Timestamp read_ts,
-                           Timestamp at, Timestamp at_max) {
-  const env::KeySpan rest{std::max(span.start, context.progress->valid_below), span.end, span.member};
+Checked<> resume_unchanged(const CommitContext& context, mvcc::Reader& reader, CellCheck& cells, const env::KeySpan& span,
+                           const proto::Attempt& own, Timestamp read_ts, Timestamp at, Timestamp at_max) {
+  const env::KeySpan rest{std::max(span.start, context.progress->valid_below), span.end, span.member, span.cells};
   Bytes reached;
-  if (auto ok = check_unchanged(context, reader, rest, own, read_ts, at, &reached); !ok) return ok;
+  if (auto ok = check_unchanged(context, reader, cells, rest, own, read_ts, at, &reached); !ok) return ok;
   if (context.state.misses() == 0 || !DDB_KEEPS("OV7.spans")) {
     note_valid(context, rest, true, own, at_max);
   } else if (const Bytes end = mvcc::decode_key(reached).value_or(Bytes{}); end > rest.start) {
@@ -225,20 +278,22 @@ Checked<> resume_unchanged(const CommitContext& context, mvcc::Reader& reader, c
 
 /// P4: the spans are read at `at`. `there`: of those of one key. `may_rise`: a later attempt may have a higher `at`.
 Checked<> validate_spans(const CommitContext& context, mvcc::Reader& reader, const std::vector<env::KeySpan>& spans, std::vector<Bytes> there,
-                         const proto::Attempt& own, Timestamp read_ts, Timestamp at, bool may_rise = false) {
+                         const proto::Attempt& own, const ReadSince& since, Timestamp at, bool may_rise = false) {
   std::ranges::sort(there);
+  CellCheck cells{reader, since.oldest};
   CommitProgress* const progress = context.progress;
   for (size_t i = 0; i < spans.size(); ++i) {
     const env::KeySpan& span = spans[i];
+    const Timestamp read_ts = since.of(span);
     if (DDB_KEEPS("P4.floor")) raise_floor(context.floor, span, at);
     const bool is_next = progress != nullptr && i == progress->valid_spans && context.state.misses() == 0;
     if (!there.empty() && env::is_point(span) && std::ranges::binary_search(there, span.start)) {
       if (auto ok = check_there(context, reader, span.start, own, at); !ok && context.state.misses() == 0 && DDB_KEEPS("P12.there")) return ok;
       if (is_next) ++progress->valid_spans;  // each attempt looks at such a row anyway
     } else if (is_next) {
-      if (auto ok = resume_unchanged(context, reader, span, own, read_ts, at, may_rise ? Timestamp{UINT64_MAX} : at); !ok) return ok;
+      if (auto ok = resume_unchanged(context, reader, cells, span, own, read_ts, at, may_rise ? Timestamp{UINT64_MAX} : at); !ok) return ok;
     } else if (progress == nullptr || i >= progress->valid_spans) {
-      if (auto ok = check_unchanged(context, reader, span, own, read_ts, at); !ok) return ok;
+      if (auto ok = check_unchanged(context, reader, cells, span, own, read_ts, at); !ok) return ok;
     }
   }
   if (context.state.misses() > 0) return std::unexpected(missed());
@@ -321,13 +376,13 @@ Verdict evaluate_commit(const CommitContext& context, const proto::CommitRequest
 
   CommitCommand command{.attempt = attempt, .commit_ts = std::max(attempt.c0, context.fresh), .writes = {}, .rows = 0};
   const auto min_commit_ts =
-      check_written(context, reader, request.writes, read_ts, attempt.c0, [&](const env::Write&, const Written& one) { command.rows += one.rows; });
+      check_written(context, reader, request.writes, {read_ts, request.proofs}, attempt.c0, [&](const env::Write&, const Written& one) { command.rows += one.rows; });
   if (!min_commit_ts) return min_commit_ts.error();
   if (DDB_KEEPS("P10") && *min_commit_ts > command.commit_ts) return NeedsTimestamp{};
   command.commit_ts = std::max(command.commit_ts, *min_commit_ts);
   if (request.latest && command.commit_ts > request.latest && DDB_KEEPS("SC5"))
     return conflict("the commit came too late for its lease", {});
-  auto valid = validate_spans(context, reader, request.read_spans, request.there, attempt, read_ts, command.commit_ts, true);
+  auto valid = validate_spans(context, reader, request.read_spans, request.there, attempt, {read_ts, request.proofs}, command.commit_ts, true);
   if (!valid) return valid.error();
   command.writes.reserve(request.writes.size());
   for (const env::Write& write : request.writes) command.writes.push_back({write.key, row_of(write)});
@@ -357,14 +412,14 @@ Verdict evaluate_prepare(const CommitContext& context, const proto::PrepareReque
                          .tentative = tentative != nullptr && may_be_tentative(context, request, *tentative)};
   command.writes.reserve(request.writes.size());
   const auto min_commit_ts =
-      check_written(context, reader, request.writes, request.read_ts, attempt.c0, [&](const env::Write& write, const Written& one) {
+      check_written(context, reader, request.writes, {request.read_ts, request.proofs}, attempt.c0, [&](const env::Write& write, const Written& one) {
         command.writes.push_back({write.key, row_of(write), one.rows});
         if (one.newest >= attempt.c0 && DDB_KEEPS("T2")) command.tentative = false;
       });
   if (!min_commit_ts) return min_commit_ts.error();
   if (*min_commit_ts > mvcc::TimestampCache::unknown) return NeedsTimestamp{};
   command.min_commit_ts = *min_commit_ts;
-  auto valid = validate_spans(context, reader, request.read_spans, request.there, attempt, request.read_ts, attempt.c0);  // P5
+  auto valid = validate_spans(context, reader, request.read_spans, request.there, attempt, {request.read_ts, request.proofs}, attempt.c0);  // P5
   if (!valid) return valid.error();
   if (command.tentative && DDB_KEEPS("T2.floor")) context.floor.raise({request.writes.front().key, request.writes.back().key + '\0'}, attempt.c0);
   return CommandBody{std::move(command)};
@@ -373,7 +428,7 @@ Verdict evaluate_prepare(const CommitContext& context, const proto::PrepareReque
 proto::RangeReply evaluate_validate(const CommitContext& context, const proto::ValidateRequest& request) {
   if (auto ok = check_age(context, request.read_ts, request.read_spans.front().start, request.read_spans); !ok) return ok.error();
   mvcc::Reader reader = context.reader(std::min(request.read_ts, request.at));
-  auto valid = validate_spans(context, reader, request.read_spans, request.there, request.attempt, request.read_ts, request.at);
+  auto valid = validate_spans(context, reader, request.read_spans, request.there, request.attempt, {request.read_ts, request.proofs}, request.at);
   if (!valid) return valid.error();
   return proto::Done{};
 }

@@ -50,6 +50,8 @@ struct CommitProgress {
   bool has_advanced = false;              // since the caller has reset this
 };
 
+class Riders;
+
 /// What the leader knows.
 struct CommitContext {
   env::State& state;
@@ -59,6 +61,7 @@ struct CommitContext {
   const replica::DataRecord& record;
   Timestamp fresh{};  // that the oracle gave for this request, since it has its latches; zero: none yet
   CommitProgress* progress = nullptr;  // null: the request has not missed
+  const Riders* riders = nullptr;      // P18: they are applied before the request's command; may be null
 
   mvcc::LockReader locks() const { return locks_of(state, record); }
   mvcc::Reader reader(Timestamp since) const { return reader_of(state, record, since); }

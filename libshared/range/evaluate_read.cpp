@@ -13,6 +13,7 @@
 #include "proto/changes.hpp"
 #include "range/changes.hpp"
 #include "range/program_scan.hpp"
+#include "range/riders.hpp"
 #include "range/unblocked_span.hpp"
 
 namespace ddb::range {
@@ -22,15 +23,15 @@ namespace {
 constexpr size_t locks_met_max = 1'024;  // named in one answer: a scan's page meets as many of a large transaction
 
 /// Each key has an answer, so that of keys it may say no more than which cells are wanted.
-Result<std::optional<codec::Selector>> selector_of(const proto::ReadRequest& request) {
+Result<std::optional<batch::Selector>> selector_of(const proto::ReadRequest& request) {
   if (request.select.empty()) return std::nullopt;
-  auto opened = codec::Selector::open(request.select);
+  auto opened = batch::Selector::open(request.select);
   if (!opened) return fail(Code::usage, opened.error().message);
   if (!request.keys.empty() && !opened->only_projects()) return fail(Code::usage, "a selection of keys may name cells alone");
   return *std::move(opened);
 }
 
-Result<void> read_keys(mvcc::Reader& reader, const proto::ReadRequest& request, const ReadLimits& limits, codec::Selector* selector,
+Result<void> read_keys(mvcc::Reader& reader, const proto::ReadRequest& request, const ReadLimits& limits, batch::Selector* selector,
                        proto::ReadReply& reply) {
   size_t bytes = 0;
   reply.values.reserve(request.keys.size());
@@ -69,6 +70,23 @@ Result<void> take_page(Result<mvcc::Page> page, const proto::ReadRequest& reques
   return {};
 }
 
+/// P18: replaces the values of keys whose locks count as versions. They are whole rows.
+void read_riders(env::State& state, const Riders& riders, const proto::ReadRequest& request, proto::ReadReply& reply) {
+  for (size_t i = 0; i < reply.values.size(); ++i) {
+    auto update = riders.update_of(state, request.keys[i]);
+    if (update && update->ts <= request.read_ts) reply.values[i] = std::move(update->row);
+  }
+}
+
+bool any_newer_rider(env::State& state, const Riders* riders, const proto::ReadRequest& request) {
+  return riders != nullptr && std::ranges::any_of(request.keys, [&](const Bytes& key) {
+    const auto update = riders->update_of(state, key);
+    return update && update->ts > request.read_ts;
+  });
+}
+
+bool rides(const Riders* riders, const Bytes& key, const mvcc::Lock& lock) { return riders != nullptr && riders->commit_of(key, lock); }
+
 /// K6. Of a reference it is enough that the row is there, at the commit.
 bool reads_newest(const proto::ReadRequest& request) {
   return request.update_id && (request.lock != env::LockMode::key_share || request.absent_lock == env::LockMode::update);
@@ -76,7 +94,7 @@ bool reads_newest(const proto::ReadRequest& request) {
 
 /// R2: the locks in the way of what was read, those of the first one's attempt.
 Result<std::optional<proto::Locked>> locked_below(mvcc::LockReader reader, const proto::ReadRequest& request,
-                                                  const std::optional<env::KeySpan>& rest, std::span<const mvcc::Writer> passed) {
+                                                  const std::optional<env::KeySpan>& rest, std::span<const mvcc::Writer> passed, const Riders* riders) {
   const Timestamp highest = reads_newest(request) ? Timestamp{UINT64_MAX} : request.read_ts;
   std::optional<proto::Locked> locked;
   const auto meet = [&](const Bytes& key, const mvcc::Lock& lock) {
@@ -87,7 +105,7 @@ Result<std::optional<proto::Locked>> locked_below(mvcc::LockReader reader, const
   for (const Bytes& key : request.keys) {
     const auto lock = reader.at(key);
     if (!lock) return std::unexpected(lock.error());
-    if (*lock && (*lock)->min_commit_ts <= highest) meet(key, **lock);
+    if (*lock && (*lock)->min_commit_ts <= highest && !rides(riders, key, **lock)) meet(key, **lock);
   }
   if (!request.scan) return locked;
   const auto found = reader.in_the_way(covered(*request.scan, request.reverse, rest), request.read_ts, {}, locks_met_max, passed);
@@ -111,11 +129,11 @@ Result<bool> changed_since(mvcc::Reader& reader, mvcc::RecentWrites* recent, con
 }
 
 /// P16: an acknowledged commit has a version or a lock at each of its keys. Such a lock may be of any timestamp.
-Result<bool> any_locked(mvcc::LockReader reader, const std::vector<Bytes>& keys) {
+Result<bool> any_locked(mvcc::LockReader reader, const std::vector<Bytes>& keys, const Riders* riders) {
   for (const Bytes& key : keys) {
     const auto lock = reader.at(key);
     if (!lock) return std::unexpected(lock.error());
-    if (*lock) return true;
+    if (*lock && !rides(riders, key, **lock)) return true;
   }
   return false;
 }
@@ -124,7 +142,7 @@ Result<void> read_rows(mvcc::Reader reader, const proto::ReadRequest& request, c
                        proto::ReadReply& reply) {
   auto opened = selector_of(request);
   if (!opened) return std::unexpected(opened.error());
-  codec::Selector* const selector = *opened ? &**opened : nullptr;
+  batch::Selector* const selector = *opened ? &**opened : nullptr;
   if (floor != nullptr && DDB_KEEPS("R3")) {
     for (const Bytes& key : request.keys) floor->raise(key, request.read_ts);
   }
@@ -169,9 +187,10 @@ proto::RangeReply read_at(env::State& state, const proto::ReadRequest& request, 
                             : read_rows(reader_of(state, record, what.read_ts, what.select.empty() ? nullptr : aids.passed).skipping(tombstones), what, limits, floor, reply);
   if (!done) return done.error();
   if (record.may_have_locks() && DDB_KEEPS("R2")) {
-    auto locked = locked_below({state, record.locks > 0 && !part, record.tentatives}, what, reply.rest, later);
+    auto locked = locked_below({state, record.locks > 0 && !part, record.tentatives}, what, reply.rest, later, aids.riders);
     if (!locked) return locked.error();
     if (*locked) return **std::move(locked);
+    if (aids.riders != nullptr) read_riders(state, *aids.riders, what, reply);
   }
   if (what.scan != request.scan) reply.rest = env::KeySpan{reply.rest ? reply.rest->start : what.scan->end, request.scan->end};
   if (reply.rest && !request.reverse && !has_program) reply.cuts = mvcc::estimate_cuts(state, *reply.rest, request.parts);
@@ -188,10 +207,12 @@ proto::RangeReply read_at(env::State& state, const proto::ReadRequest& request, 
 /// The last is needed for other transactions' sake: one with an older C0 could else commit below others that had ended before
 /// this read began, though it saw these and not that one. Of one key only: a read may wait for latches (R1), and between one
 /// key's and another's there is no telling which t.
-Verdict read_now(env::State& state, const Bytes& key, const replica::DataRecord& record, mvcc::TimestampCache& floor) {
+Verdict read_now(env::State& state, const Bytes& key, const replica::DataRecord& record, mvcc::TimestampCache& floor, const Riders* riders) {
   if (DDB_KEEPS("R3.now")) floor.raise_to_now(key);
   const auto lock = locks_of(state, record).at(key);
   if (!lock) return lock.error();
+  if (*lock && rides(riders, key, **lock))
+    return proto::ReadReply{.values = {(*lock)->row}, .rows = {}, .rest = {}, .read_ts = std::max(record.threshold, riders->commit_of(key, **lock))};
   if (DDB_KEEPS("R2.now") && *lock) return NeedsTimestamp{};
   mvcc::Reader reader = reader_of(state, record, {});
   const auto newest = reader.at(key, Timestamp{UINT64_MAX});
@@ -219,17 +240,18 @@ std::optional<Error> too_old(const proto::ReadRequest& request, const replica::D
 
 Verdict evaluate_read(env::State& state, const proto::ReadRequest& request, const replica::DataRecord& record, const ReadLimits& limits,
                       Timestamp fresh, mvcc::TimestampCache& floor, const ReadAids& aids) {
-  if (!request.read_ts) return read_now(state, request.keys.front(), record, floor);
+  if (!request.read_ts) return read_now(state, request.keys.front(), record, floor, aids.riders);
   const bool may_be_stale = request.wants_newest && !fresh && DDB_KEEPS("P16");
   if (auto error = too_old(request, record)) return may_be_stale ? Verdict{NeedsTimestamp{}} : Verdict{*std::move(error)};
   proto::RangeReply reply = read_at(state, request, record, limits, &floor, aids);
   auto* read = std::get_if<proto::ReadReply>(&reply);
   if (read != nullptr) read->read_ts = request.newest ? request.read_ts : fresh;
   if ((!reads_newest(request) && !may_be_stale) || read == nullptr) return reply;
+  if (!fresh && any_newer_rider(state, aids.riders, request)) return NeedsTimestamp{};
   mvcc::Reader reader = reader_of(state, record, request.read_ts);
   auto changed = fresh ? Result<bool>{false} : changed_since(reader, aids.recent, request);
   if (may_be_stale && changed == false && record.may_have_locks() && DDB_KEEPS("P16.lock"))
-    changed = any_locked(locks_of(state, record), request.keys);
+    changed = any_locked(locks_of(state, record), request.keys, aids.riders);
   if (!changed) return changed.error();
   if (*changed) return NeedsTimestamp{};
   return reply;

@@ -24,6 +24,7 @@ struct ReadAids {
   mvcc::KeySampler* passed;    // gets the keys that a scan which selects comes by; may be null
   mvcc::RecentWrites* recent;  // spares a scan for changes the walk over all rows (J4); may be null
   mvcc::RangeColumns& columns;
+  const Riders* riders = nullptr;  // P18; may be null
 };
 
 /// R5: the error of a read below the threshold.

@@ -33,6 +33,23 @@ bool is_held(const std::optional<mvcc::Lock>& lock, const proto::Attempt& attemp
   return lock && lock->attempt == mvcc::Writer{attempt.id, attempt.c0};
 }
 
+/// P19.
+Result<bool> has_receipt(const CommitContext& context, const Bytes& key, const proto::Attempt& attempt) {
+  if (context.record.records == 0) return false;
+  const auto record = read_record(context.state, transaction_key(key, attempt.id));
+  if (!record) return std::unexpected(record.error());
+  return *record && (*record)->state == State::receipt && (*record)->c0 == attempt.c0;
+}
+
+/// P19: whoever resolves without `staging_at` knows that the record is decided.
+Verdict forget_receipts(const CommitContext& context, const proto::ResolveRequest& request) {
+  ForgetCommand command;
+  for (const Bytes& key : request.keys)
+    if (!request.staging_at && has_receipt(context, key, request.attempt).value_or(false)) command.records.push_back({request.attempt, key});
+  if (command.records.empty() || !DDB_KEEPS("P19.sweep")) return proto::Done{};
+  return CommandBody{std::move(command)};
+}
+
 /// Null: the attempt has no pending versions in the range.
 const mvcc::Tentative* pending_of(const CommitContext& context, const proto::Attempt& attempt) {
   const mvcc::Tentative* entry = context.record.tentatives.of({attempt.id, attempt.c0});
@@ -102,7 +119,10 @@ proto::RangeReply evaluate_query(const CommitContext& context, const proto::Quer
     if (DDB_KEEPS("V3")) context.floor.raise(key, request.attempt.c0);  // R3: no lock of this attempt at C0 or below comes after this
     const auto lock = locks.at(key);
     if (!lock) return lock.error();
-    all = all && is_held(*lock, request.attempt) && (*lock)->min_commit_ts <= request.attempt.c0;
+    if (!all || (is_held(*lock, request.attempt) && (*lock)->min_commit_ts <= request.attempt.c0)) continue;
+    const auto was_held = has_receipt(context, key, request.attempt);
+    if (!was_held) return was_held.error();
+    all = *was_held;
   }
   return proto::QueryLocksReply{all};
 }
@@ -135,8 +155,8 @@ proto::RangeReply evaluate_find_locks(const CommitContext& context, const proto:
 Verdict evaluate_resolve(const CommitContext& context, const proto::ResolveRequest& request) {
   auto held = DDB_KEEPS("V1") ? context.locks().held_by({request.attempt.id, request.attempt.c0}, request.keys) : request.keys;
   if (!held) return held.error();
-  if (held->empty() && pending_of(context, request.attempt) == nullptr) return proto::Done{};
-  return CommandBody{ResolveCommand{request.attempt, request.commit_ts, *std::move(held)}};
+  if (held->empty() && pending_of(context, request.attempt) == nullptr) return forget_receipts(context, request);
+  return CommandBody{ResolveCommand{request.attempt, request.commit_ts, *std::move(held), request.staging_at}};
 }
 
 }  // namespace ddb::range

@@ -152,6 +152,7 @@ Timestamp RowLocks::fix_floor(const Bytes& key, Timestamp id, env::LockMode mode
 std::optional<proto::UnprovenLock> RowLocks::prove(const std::vector<proto::LockProof>& proofs, Timestamp id, Timestamp at) {
   using Why = proto::UnprovenLock::Why;
   for (const auto& [key, mode, since] : proofs) {
+    if (mode == env::LockMode::none) continue;  // P23
     if (way(key, id, mode) && DDB_KEEPS("K21.taken")) return proto::UnprovenLock{Why::taken, key};
     const Place* const held = held_by(key, id);
     const size_t i = mode_index(mode);
@@ -159,7 +160,8 @@ std::optional<proto::UnprovenLock> RowLocks::prove(const std::vector<proto::Lock
     if (since && floor > since && DDB_KEEPS("K21")) return proto::UnprovenLock{Why::lost, key, floor};
     if (at < floor && DDB_KEEPS("K22.early")) return proto::UnprovenLock{Why::early, key, floor};
   }
-  for (const proto::LockProof& proof : proofs) floors_.raise(proof.key, proof.mode, at);
+  for (const proto::LockProof& proof : proofs)
+    if (proof.mode != env::LockMode::none) floors_.raise(proof.key, proof.mode, at);
   return std::nullopt;
 }
 
@@ -272,7 +274,8 @@ RowLocks::Changes RowLocks::prepared(const proto::PrepareRequest& request, Insta
   if (owner == owners_.end()) return out;
   owner->second.is_prepared = true;
   for (const env::Write& write : request.writes) {
-    if (!std::ranges::binary_search(request.proofs, write.key, {}, &proto::LockProof::key))
+    const auto of_row = std::ranges::equal_range(request.proofs, write.key, {}, &proto::LockProof::key);
+    if (std::ranges::all_of(of_row, [](const proto::LockProof& proof) { return proof.mode == env::LockMode::none; }))
       out += leave(request.attempt.id, write.key, 0, now);
   }
   return out;

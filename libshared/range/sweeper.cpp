@@ -103,6 +103,8 @@ void Sweeper::look_at_record(BytesView key, BytesView value, Instant now, Found&
   const bool decided = record->state == TransactionRecord::State::committed;
   const proto::Attempt attempt{name->id, record->c0};
   if (!has_expired(attempt, now)) return;
+  if (record->state == TransactionRecord::State::receipt && !record->keys.empty())  // P19: it goes as a lock would
+    return found.try_emplace(attempt, proto::Locked{attempt, record->keys.front(), {}}).first->second.keys.push_back(name->anchor);
   found.try_emplace(attempt, proto::Locked{attempt, name->anchor, record->keys.empty() || !decided ? std::vector{name->anchor} : record->keys});
 }
 

@@ -6,6 +6,8 @@
 //
 // A transaction of one range leaves its record in its anchor's version instead: mvcc::Version::record. Others have it there too
 // once they are committed, and then leave the table as soon as they are forgotten (P15).
+//
+// A receipt (P19) is stored like a record, under the key whose lock it replaces. Its `keys` are the anchor alone.
 #pragma once
 
 #include <array>
@@ -23,7 +25,7 @@ namespace ddb::range {
 
 /// Fields are on disk, and compared: append only, each with its level in `since`.
 struct TransactionRecord {
-  enum class State : uint8_t { pending = 1, staging = 2, committed = 3 };
+  enum class State : uint8_t { pending = 1, staging = 2, committed = 3, receipt = 4 };
 
   State state = State::pending;
   Timestamp c0;             // of the attempt it speaks of

@@ -55,6 +55,8 @@ Result<void> check(const proto::ReadRequest& request, size_t) {
   if (!request.read_ts && !request.select.empty()) return usage("a selection takes a timestamp");
   if (request.wants_newest && (!request.read_ts || request.keys.empty() || request.scan || request.newest))
     return usage("a read of the newest versions is of keys, and has a timestamp");
+  if (request.wants_current && (!request.read_ts || request.update_id || request.wants_newest || request.parts > 0))
+    return usage("a current read has a timestamp, and neither locks nor parts");
   const bool only_scans = request.scan && request.keys.empty();
   if ((request.parts > 0 || request.index) && !only_scans) return usage("only a scan without keys is read in parts");
   if (!request.spans.empty()) return check_batch(request);
@@ -115,7 +117,8 @@ Result<void> check(const std::vector<Bytes>& keys) {
 
 Result<void> check(const std::vector<proto::LockProof>& proofs) {
   for (const proto::LockProof& proof : proofs) {
-    if (proof.mode == env::LockMode::none || proof.mode > env::LockMode::update) return usage("a lock is of an unknown mode");
+    const bool is_known = proof.mode == env::LockMode::none ? static_cast<bool>(proof.since) : proof.mode <= env::LockMode::update;  // P23
+    if (!is_known) return usage("a lock is of an unknown mode");
   }
   if (!std::ranges::is_sorted(proofs, {}, &proto::LockProof::key)) return usage("the locks of a commit are not sorted by key");
   return {};
@@ -172,6 +175,7 @@ Result<void> check(const proto::QueryLocksRequest& request, size_t) {
 
 Result<void> check(const proto::ResolveRequest& request, size_t) {
   if (request.keys.empty()) return usage("no keys are to be resolved");
+  if (auto ok = request.staging_at ? mvcc::check_key(*request.staging_at) : Result<void>{}; !ok) return ok;
   if (request.commit_ts && *request.commit_ts < request.attempt.c0) return usage("a commit timestamp is below C0");
   return check(request.keys);
 }
@@ -181,7 +185,10 @@ Result<void> check(const proto::FindLocksRequest& request, size_t) {
   return check_span(request.span);
 }
 
-Result<void> check(const proto::ForgetRequest& request, size_t) { return mvcc::check_key(request.anchor); }
+Result<void> check(const proto::ForgetRequest& request, size_t) {
+  if (auto ok = check(request.more); !ok) return ok;
+  return mvcc::check_key(request.anchor);
+}
 
 Result<void> check(const proto::LeaveRequest& request, size_t) { return mvcc::check_key(request.key); }
 Result<void> check(const proto::KeepRequest& request, size_t) { return mvcc::check_key(request.key); }

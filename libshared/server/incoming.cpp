@@ -87,6 +87,11 @@ bool Incoming::permits(replica::ConnectionId from, const proto::Packet& packet) 
 }
 
 void Incoming::received(replica::ConnectionId from, proto::Packet&& packet) {
+  if (auto* several = std::get_if<proto::RequestBatch>(&packet)) {
+    for (proto::ClientRequest& request : several->requests)
+      if (links_.contains(from)) received(from, std::move(request));
+    return;
+  }
   if (!permits(from, packet)) return;
   if (forwarder_.forwards(from)) return forwarder_.forward(from, std::move(packet));
   if (auto* request = std::get_if<proto::ClientRequest>(&packet)) {

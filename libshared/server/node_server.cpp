@@ -404,6 +404,7 @@ Result<void> NodeServer::start(uint64_t cluster, NodeId node) {
   range::DataOptions data;
   data.needs = [needs](uint32_t level) { *needs = std::max(*needs, level); };
   data.timestamp_slack = regional::timestamp_slack;
+  data.rider_patience = std::chrono::milliseconds{50};
   data.row_locks.memory->set_limit(2 * options.memory.row_lock_bytes);  // half of a limit can be reserved
   data.columns = columns_ = std::make_shared<mvcc::ColumnCache>(
       mvcc::ColumnCache::Options{.bytes_max = options.memory.column_cache_bytes, .now = &net::Loop::now});

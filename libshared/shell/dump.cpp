@@ -14,6 +14,7 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/read/virtual_table.hpp"
+#include "sql/row/sqlite_values.hpp"
 #include "sql/schema_text/key_order_text.hpp"
 #include "sql/write/routines.hpp"
 
@@ -177,11 +178,22 @@ class Dump {
     return told && table.text ? dump_rank(session_, table, sink_) : told;
   }
 
+  /// A table has the same dump in both layouts (sql/schema/rowid_layout.hpp). The rowids in it keep the order of insertion.
+  static std::string key_order(const sql::Table& table) {
+    std::string clause;
+    if (!table.has_key_beside_rowid() || sql::rowid_name(table).empty()) return clause;
+    for (const sql::KeyColumn& part : table.primary_key) {
+      clause.append(clause.empty() ? " ORDER BY " : ", ").append(sql::quote_name(table.column(part.column)->name));
+      clause.append(sql::collate_clause(part)).append(part.descending ? " DESC" : "");
+    }
+    return clause;
+  }
+
   Result<void> rows(const sql::Table& table) {
     const RowColumns columns = row_columns(table);
     if (auto told = sink_.rows_of(columns.insert, columns.count); !told) return told;
     Rows sink{*this};
-    const auto done = session_.execute(columns.select, {}, sink);
+    const auto done = session_.execute(columns.select + key_order(table), {}, sink);
     return done ? Result<void>{} : std::unexpected(error_of(done.error()));
   }
 

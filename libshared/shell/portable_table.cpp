@@ -9,8 +9,8 @@
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sqlite_error.hpp"
-#include "sql/row/sqlite_features.hpp"
 #include "sql/schema_text/key_order_text.hpp"
+#include "sql/schema_text/sqlite_features.hpp"
 
 namespace ddb::shell {
 

@@ -74,6 +74,8 @@ Result<FragmentSummary> Session::run_fragment(const QueryFragment& fragment, Tim
   return run_query_fragment(impl_->executor, fragment, read_ts, sink);
 }
 
+Prefetcher* Session::prefetcher() { return impl_ ? &impl_->executor.prefetcher() : nullptr; }
+
 void Session::go_on() { (void)impl_->dispatcher.resume_query(false); }
 
 SqlResult<Session::Description> Session::describe(std::string_view sql) {
@@ -288,9 +290,10 @@ SqlResult<void> Session::as_owner(uint64_t object, const std::function<void(uint
   return impl_->executor.privileges().as_owner(object, body);
 }
 
-SqlResult<void> Session::may_lock_rows(std::span<const std::string> relations) {
+SqlResult<void> Session::may_lock_rows(std::span<const std::string> relations, uint64_t view) {
   const auto own = rights();
   if (!own) return std::unexpected(to_sql_error(own.error()));
+  if (view != 0) return impl_->executor.privileges().check_row_locks_of_view(view, relations);
   for (const std::string& relation : relations)
     if (auto may = impl_->executor.privileges().check_row_locks(relation, **own); !may) return may;
   return {};
@@ -298,6 +301,11 @@ SqlResult<void> Session::may_lock_rows(std::span<const std::string> relations) {
 
 Result<void> Session::give_database(uint64_t role, const std::string& name) { return impl_->dispatcher.access().give_database(role, name); }
 Result<void> Session::inherit_rights(uint64_t dropped, uint64_t created) { return impl_->executor.privileges().inherit({{.of = dropped, .id = created, .leaves_copy = true}}); }
+Result<void> Session::edit_defaults(const DefaultsEdit& edit) { return impl_->dispatcher.access().edit_defaults(edit); }
+std::vector<DefaultsEdit> Session::defaults_edits() const {
+  const auto roles = changed_roles();
+  return roles ? impl_->executor.privileges().draft().defaults_edits(*roles) : std::vector<DefaultsEdit>{};
+}
 std::shared_ptr<const Access> Session::changed_roles() const { return impl_->executor.privileges().draft().changed_roles(); }
 
 }  // namespace ddb::sql

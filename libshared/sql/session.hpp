@@ -22,8 +22,10 @@ namespace ddb::sql {
 class AttemptWatcher;
 class FragmentSink;
 class PausingRows;
+class Prefetcher;
 class Rights;
 class WriteTurn;
+struct DefaultsEdit;
 struct FragmentSummary;
 struct QueryFragment;
 struct Restatement;
@@ -58,6 +60,8 @@ class Session {
   void go_on();
   /// The same for statements whose rows nobody wants.
   SqlResult<StatementResult> execute(std::string_view sql);
+  /// For callers that know their next statements. nullptr: the session runs at another gateway.
+  Prefetcher* prefetcher();
   /// Runs a part of another gateway's query, outside a transaction and without checking rights. Errors: as run_query_fragment().
   Result<FragmentSummary> run_fragment(const QueryFragment& fragment, Timestamp read_ts, FragmentSink& sink);
 
@@ -166,13 +170,18 @@ class Session {
   /// The present rights of the session's role; valid until the next call of the session. refused: the role is gone.
   Result<const Rights*> rights();
   /// 42501: the role lacks UPDATE, which FOR UPDATE and its weaker forms need, on one of these tables or views.
-  SqlResult<void> may_lock_rows(std::span<const std::string> relations);
+  /// `view`: the id of the view whose query locks them, with its owner's rights; zero: the statement itself does.
+  SqlResult<void> may_lock_rows(std::span<const std::string> relations, uint64_t view = 0);
   /// Makes a role the owner of a database; empty: of this one. The caller has checked the right to do so. Errors: of env::Meta.
   Result<void> give_database(uint64_t role, const std::string& name = {});
   /// Gives an object that the open transaction has created the owner and grants of one that it has dropped, and no others.
   Result<void> inherit_rights(uint64_t dropped, uint64_t created);
   /// The roles as the open transaction sees them. nullptr: it has changed no roles and granted nothing.
   std::shared_ptr<const Access> changed_roles() const;
+  /// Changes the settings that sessions begin with, as a part of the open transaction. The caller has checked the right to do so.
+  Result<void> edit_defaults(const DefaultsEdit& edit);
+  /// What the open transaction has done to these.
+  std::vector<DefaultsEdit> defaults_edits() const;
   /// As the option `roles`, from the next statement on.
   void find_roles_in(Catalog& main);
   /// In lower case, tables, views and indexes that nobody is to tell the client of: the role has no right to them at all (SE9). nullptr:

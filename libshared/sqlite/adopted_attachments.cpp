@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "sql/parse/database_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
@@ -145,15 +146,12 @@ sql::SqlResult<void> AdoptedAttachments::detach(Connection& connection, const st
 sql::SqlResult<sql::StatementResult> AdoptedAttachments::attach_or_detach(const Statement& statement, Answer&) {
   Connection& connection = statement.connection;
   const sql::ParsedStatement s = sql::parse_statement(statement.sql);
-  const size_t first = s.is(1, "DATABASE") && s.tokens.size() > 2 && !s.is(2, "AS") ? 2 : 1;
-  const size_t as = sql::find_word(s, {first, s.tokens.size()}, "AS");
-  const auto subject = argument_of(statement, s, {first, as});
-  const bool attaches = s.is(0, "ATTACH");
-  const auto name =
-      attaches && subject ? argument_of(statement, s, {as + 1, sql::find_word(s, {as + 2, s.tokens.size()}, "KEY")}) : subject;
+  const sql::AttachHead head = sql::AttachHead::of(s);
+  const auto subject = argument_of(statement, s, head.subject);
+  const auto name = head.attaches && subject ? argument_of(statement, s, head.name) : subject;
   if (!name) return std::unexpected(name.error());
   AdoptedAttachments& self = connection.beside.adopted();
-  if (const auto done = attaches ? self.attach(connection, *subject, *name) : self.detach(connection, *name); !done)
+  if (const auto done = head.attaches ? self.attach(connection, *subject, *name) : self.detach(connection, *name); !done)
     return std::unexpected(done.error());
   return sql::StatementResult{.kind = s.head.kind, .tag = s.head.tag};
 }
@@ -233,16 +231,7 @@ sql::SqlResult<void> AdoptedAttachments::route(Statement& statement, const sql::
 }
 
 std::string as_main(const sql::ParsedStatement& s, const std::string& database) {
-  std::set<size_t> places;
-  for (const sql::SourceName& source : sql::sources_of(s))
-    if (source.schema != source.name) places.insert(source.schema);
-  if (!s.head.dml.schema.empty()) places.insert(s.head.dml.target.first);
-  bool is_first = s.head.kind > sql::StatementKind::erase;  // what a definition, a PRAGMA and their like are about
-  for (size_t i = 0; i < s.tokens.size(); ++i) {
-    if (!s.symbol(i + 1, ".")) continue;
-    if (std::exchange(is_first, false) || s.symbol(i + 3, ".") || (i > 0 && s.is(i - 1, "ON") && s.head.tag == "CREATE TRIGGER"))
-      places.insert(i);
-  }
+  std::set<size_t> places = sql::database_qualifiers(s);
   if (s.is(0, "VACUUM") || (s.is(0, "ANALYZE") && s.tokens.size() == 2)) places.insert(1);
   sql::Edits edits{s.text};
   for (const size_t i : places)

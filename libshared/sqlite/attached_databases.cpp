@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <set>
 
+#include "sql/parse/database_names.hpp"
+#include "sql/parse/node_search.hpp"
+#include "sql/parse/relation_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/text_definition.hpp"
@@ -27,11 +30,8 @@ std::vector<std::string> attached_to(sqlite3* outer) {
 
 /// Whether a qualified name in the statement begins with one of `databases`.
 bool names_one_of(const sql::ParsedStatement& s, const std::vector<std::string>& databases) {
-  for (size_t i = 0; i + 1 < s.tokens.size(); ++i) {
-    const bool begins = s.is_name(i) && s.symbol(i + 1, ".") && (i == 0 || !s.symbol(i - 1, "."));
-    if (begins && std::ranges::count(databases, sql::to_lower(s.name(i))) > 0) return true;
-  }
-  return false;
+  return std::ranges::any_of(sql::database_qualifiers(s),
+                             [&](size_t token) { return std::ranges::count(databases, sql::to_lower(s.name(token))) > 0; });
 }
 
 /// The cluster has a table, view, index or trigger of this name.
@@ -111,8 +111,10 @@ constexpr std::string_view own_table_mark = "$";
 Result<void> show_tables(Connection& connection, ShownTables& tables, const sql::Schema& schema,
                          const sql::ParsedStatement& statement) {
   std::set<std::string> seen;
-  for (size_t i = 0; i < statement.tokens.size(); ++i) {
-    if (!statement.is_name(i) || !seen.insert(sql::to_lower(statement.name(i))).second) continue;
+  std::vector<size_t> relations = sql::relations_within(statement, statement.all());
+  for (const sql::RelationName& one : sql::relation_names(statement)) relations.push_back(one.token);
+  for (const size_t i : relations) {
+    if (!seen.insert(sql::to_lower(statement.name(i))).second) continue;
     const std::string name = statement.name(i);
     const auto show = [&](const std::string& database, const std::string& source) {
       return tables.show(connection, database, name, source);

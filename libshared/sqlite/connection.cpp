@@ -286,6 +286,13 @@ Trouble Connection::enter(const Stub& stub) {
     data_version_.note_own_commit(at);
   };
   write_lock_ = std::make_unique<WriteLock>(*home_, seat_, interrupts.asked());
+  seat_.kv->before_commit = [this] {
+    if (write_lock_->is_held()) write_lock_->rowids().end();
+  };
+  rows_.before_changes = [this] {
+    if (in_transaction_ && write_lock_->rowids().has_requests()) seat_.kv->take_timestamp();
+    write_lock_->rowids().wait();
+  };
   BoundPointers::add_function(inner_);
   sql::register_list_table(inner_, "pragma_data_version", "data_version",
                            [this]() -> Result<std::shared_ptr<const sql::ListRows>> {
@@ -356,7 +363,7 @@ Connection::Ran Connection::run(std::string_view sql, std::span<const sql::Param
     if (const auto prepared = beside.adopted().prepare_commit(); !prepared) return std::unexpected(prepared.error());
   }
   Ran result = functions_running > 0 ? run_within(sql, parameters, answer) : run_hooked(sql, parameters, answer);
-  if (!result && modules.proxies.wants_table() && functions_running == 0) history_.forget_last();
+  if (!result && modules.proxies.wants_table() && functions_running == 0) replayer_.forget_last();
   if (modules.proxies.connect_wanted(*this, !result)) return run(sql, parameters, answer);
   modules.note(result ? nullptr : &result.error(), in_transaction_ || functions_running > 0);
   return result;

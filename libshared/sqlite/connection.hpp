@@ -25,7 +25,6 @@
 #include "sqlite/effect.hpp"
 #include "sqlite/errors.hpp"
 #include "sqlite/handles.hpp"
-#include "sqlite/history.hpp"
 #include "sqlite/interrupts.hpp"
 #include "sqlite/local_main.hpp"
 #include "sqlite/mirror.hpp"
@@ -34,6 +33,7 @@
 #include "sqlite/open_queries.hpp"
 #include "sqlite/pointers.hpp"
 #include "sqlite/reentrancy_guard.hpp"
+#include "sqlite/replayer.hpp"
 #include "sqlite/row_log.hpp"
 #include "sqlite/savepoints.hpp"
 #include "sqlite/statement_cache.hpp"
@@ -294,7 +294,7 @@ class Connection {
   Ran attempt(const Request& request, Answer& answer, const Attempts& attempts);
   Ran execute(const Request& request, Answer& answer);
   sql::SqlResult<Duration> lock_for(const Request& request, const Attempts& attempts);
-  sql::SqlResult<void> take_write_lock(Duration wait);
+  sql::SqlResult<void> take_write_lock(Duration wait, std::string_view statement = {});
   bool lends_for_row(const Request& request, const Attempts& attempts) const;
   void wait_without_lock(const Bytes& row);
   void break_transaction();
@@ -323,7 +323,7 @@ class Connection {
   RowLog rows_{counters_};  // outlives the session
   Seat seat_;
   bool busy_ = false;  // with the loop lock: a statement runs
-  History history_;
+  Replayer replayer_;
   /// Of the transaction that the program believes to be open:
   ///
   ///   whole -a conflict-> broken -repeated with the same answers-> whole

@@ -27,7 +27,7 @@ Connection::Ran Connection::run_as_one(bool writes, const std::function<Ran()>& 
   }
   open_changes.settle();
   const bool alone = !in_transaction_;
-  const size_t steps = history_.steps();
+  const size_t steps = replayer_.steps();
   for (Attempts attempts;;) {
     // The holder of the lock may be waiting for rows of this transaction, so those are given up before a long wait.
     const bool holds_rows = !alone && health_ == Health::whole && attempts.failed == 0;
@@ -47,7 +47,7 @@ Connection::Ran Connection::run_as_one(bool writes, const std::function<Ran()>& 
 
 sql::SqlResult<void> Connection::run_unrepeatable(const std::function<Result<void>(sql::Session&)>& body) {
   const Ran ran = run_as_one(true, [&]() -> Ran {
-    history_.give_up();
+    replayer_.give_up();
     const auto done = with_session(body);
     return done ? Ran{} : std::unexpected(sql::to_sql_error(done.error()));
   });
@@ -92,7 +92,7 @@ Connection::Ran Connection::end_as_one(Ran result, bool alone, bool writes, size
 void Connection::take_back(size_t steps) {
   (void)with_session([&](sql::Session& session) -> Result<void> {
     session.rollback();
-    history_.forget_since(steps);
+    replayer_.forget_since(steps);
     health_ = Health::broken;
     return {};
   });

@@ -14,7 +14,7 @@ namespace {
 constexpr Duration first_pause = std::chrono::milliseconds{1};
 constexpr Duration longest_pause = std::chrono::milliseconds{50};
 /// Attempts after a conflict, also without a busy timeout: SQLite's readers and writers would not have met at all.
-constexpr int repeats_min = 3;
+constexpr int repeats_min = 3 * sql::default_attempts_max;
 
 sql::SqlError has_changed() {
   return {{Code::conflict, "another transaction has changed what this one has read", "roll it back, and begin again", {}},
@@ -79,7 +79,10 @@ Connection::Ran Connection::run_plain(std::string_view sql, std::span<const sql:
     const bool is_alone = write_lock_->is_held() && seat_.shared->holder == write_lock_.get();
     const bool is_undone_in_part = result && result->kind == sql::StatementKind::rollback_to;
     counters_.follow_savepoints(savepoints_.count());
-    if (is_alone && (is_undone_in_part || (!in_transaction_ && is_undone && !has_committed_))) counters_.go_back();
+    if (is_alone && (is_undone_in_part || (!in_transaction_ && is_undone && !has_committed_))) {
+      write_lock_->rowids().wait();
+      counters_.go_back();
+    }
     end_statement(request.effect, answer);
     return result;
   };
@@ -88,13 +91,14 @@ Connection::Ran Connection::run_plain(std::string_view sql, std::span<const sql:
 
 void Connection::end_statement(Effect effect, const Answer& answer) {
   SessionKv& kv = *seat_.kv;
+  kv.keep_locks(false);
   if (in_transaction_ && health_ != Health::lost) {
     kv.end_statement(!answer.columns().empty());
     keeps_lock_ = keeps_lock_ || (effect > Effect::changes && write_lock_->is_held());
     using enum WriteLock::Lending;
     const Writers writers = write_lock_->writers();
     const bool is_exposed = keeps_lock_ || kv.exposure() == SessionKv::Exposure::rows;
-    const bool keeps = writers == Writers::single || history_.is_immediate() || (writers == Writers::concurrent && is_exposed);
+    const bool keeps = writers == Writers::single || replayer_.is_immediate() || (writers == Writers::concurrent && is_exposed);
     const bool is_safe = kv.exposure() == SessionKv::Exposure::none && !rows_.drew_autoincrement();
     write_lock_->end_statement(keeps ? never : is_exposed ? when_stalled : is_safe ? when_idle : within_thread);  // WL3, WL4
   } else {
@@ -119,7 +123,7 @@ void Connection::go_on(OpenQuery& query) {
     query.fetch();
   }
   if (failed_within) query.fail(*std::exchange(failed_within, std::nullopt));
-  if (in_transaction_) history_.follow(query.answer());
+  if (in_transaction_) replayer_.follow(query.answer());
   if (in_transaction_ && query.error() && (is_passing(*query.error()) || !seat_.session->in_transaction())) break_transaction();
   end_statement(Effect::queries, query.answer());
 }
@@ -216,33 +220,34 @@ sql::SqlResult<Duration> Connection::lock_for(const Request& request, const Atte
   if (!needs_write_lock(request.effect)) return wait(least_wait);
   if (lock.writers() == Writers::concurrent && request.effect != Effect::locks) return wait(least_wait);
   const bool may_be_lent = lock.writers() == Writers::turns;
-  if (auto taken = take_write_lock(wait(may_be_lent ? WriteLock::least_wait : least_wait)); !taken)
+  if (auto taken = take_write_lock(wait(may_be_lent ? WriteLock::least_wait : least_wait), request.sql); !taken)
     return std::unexpected(taken.error());
   return may_be_lent && request.effect == Effect::changes ? least_wait : wait(least_wait);  // WL5
 }
 
 /// WL1, WL5.
-sql::SqlResult<void> Connection::take_write_lock(Duration wait) {
+sql::SqlResult<void> Connection::take_write_lock(Duration wait, std::string_view statement) {
   WriteLock& lock = *write_lock_;
   if (lock.is_held()) return {};
   const sql::Session& session = *seat_.session;
   const bool is_current = lock.is_early();
-  const bool may_give_way = wait > WriteLock::least_wait && session.has_locks() && history_.is_whole();
-  auto taken = lock.take(may_give_way ? WriteLock::least_wait : wait);
+  const bool may_give_way = wait > WriteLock::least_wait && session.has_locks() && replayer_.is_whole();
+  auto taken = lock.take(may_give_way ? WriteLock::least_wait : wait, statement);
   if (!taken && may_give_way && taken.error().code == Code::busy) {
     break_transaction();
-    taken = lock.take(wait - WriteLock::least_wait);
+    taken = lock.take(wait - WriteLock::least_wait, statement);
   }
   if (!taken) return std::unexpected(sql::to_sql_error(taken.error()));
   counters_.begin_turn(write_lock_->writers() != Writers::concurrent);
   if (is_current || !seat_.kv->snapshot()) return {};
   const bool has_old_schema =
       !before_definitions_ && session.present_schema()->version != seat_.database->catalog().schema()->version;
-  if ((has_old_schema && history_.is_whole()) || !seat_.kv->move_to_present()) break_transaction();
+  if ((has_old_schema && replayer_.is_whole()) || !seat_.kv->move_to_present()) break_transaction();
   return {};
 }
 
 void Connection::break_transaction() {
+  seat_.kv->keep_locks(false);
   seat_.session->rollback();
   health_ = Health::broken;
 }
@@ -265,11 +270,16 @@ Connection::Ran Connection::execute(const Request& request, Answer& answer) {
   } else {
     seat_.kv->prefetch.reset();
   }
+  // After BEGIN IMMEDIATE nobody else is to change what the program reads. The write lock sees to that if all writers take it.
+  const bool locks = replayer_.is_immediate() && write_lock_->writers() == Writers::concurrent;
   // Rows that it locks may have changed, and then the whole query has to run again.
-  if (history_.is_immediate() && write_lock_->writers() == Writers::concurrent && answer.query) answer.query->prefer_all();
+  if (locks && answer.query) answer.query->prefer_all();
   const bool sets_counters = request.effect == Effect::changes && changes_counters(request.sql);
+  if (sets_counters || request.effect == Effect::defines) write_lock_->rowids().wait();
   if (sets_counters) counters_.before_change();
-  Ran result = history_.run(session, request.sql, request.parameters, answer);
+  Ran result =
+      replayer_.run(session, request.sql, request.parameters, answer, locks ? env::LockMode::update : env::LockMode::none);
+  seat_.kv->forget_timestamp();
   if (sets_counters) counters_.after_change();
   if (failed_within && answer.query) answer.query->stop();
   // Its first rows may have needed no read, and what others commit after its first step is not to be seen.
@@ -289,13 +299,14 @@ Connection::Ran Connection::attempt(const Request& request, Answer& answer, cons
   const auto row_wait = lock_for(request, attempts);
   if (!row_wait) return std::unexpected(row_wait.error());
   session.lock_timeout(*row_wait);
+  seat_.kv->keep_locks(in_transaction_ && write_lock_->writers() == Writers::concurrent);
   if (auto resumed = resume(); !resumed) return std::unexpected(resumed.error());
   const bool open = session.in_transaction();
   const size_t drawn = rows_.mark();
   Ran result = execute(request, answer);
   if (failed_within) {
     result = std::unexpected(*std::exchange(failed_within, std::nullopt));
-    history_.forget_last();
+    replayer_.forget_last();
     if (is_passing(result.error())) session.rollback();
   }
   if (!result && is_passing(result.error())) {
@@ -303,8 +314,8 @@ Connection::Ran Connection::attempt(const Request& request, Answer& answer, cons
     else rows_.go_back(drawn);
     return result;
   }
-  if (!result && is_interrupt(result.error())) history_.forget_last();  // a repetition would not fail
-  if (!session.in_transaction()) history_.clear();
+  if (!result && is_interrupt(result.error())) replayer_.forget_last();  // a repetition would not fail
+  if (!session.in_transaction()) replayer_.clear();
   return result;
 }
 
@@ -313,7 +324,8 @@ sql::SqlResult<void> Connection::resume() {
   if (health_ == Health::whole) return {};
   if (health_ == Health::lost) return std::unexpected(has_changed());
   const int64_t before = seat_.session->total_changes();
-  auto repeated = history_.repeat(*seat_.session);
+  write_lock_->rowids().wait();
+  auto repeated = replayer_.repeat(*seat_.session);
   counters_.follow_savepoints(0);  // what it has drawn anew may be older than the newest savepoint
   uncounted_changes_ += seat_.session->total_changes() - before;
   if (failed_within) {
@@ -330,7 +342,7 @@ sql::SqlResult<void> Connection::resume() {
 Connection::Ran Connection::give_up(std::string_view sql) {
   const sql::Head head = sql::parse_statement(sql).head;
   health_ = Health::whole;
-  history_.clear();
+  replayer_.clear();
   return sql::StatementResult{.kind = head.kind, .tag = head.tag};
 }
 
@@ -340,6 +352,7 @@ Duration Connection::patience_left(Instant began) const {
 
 /// False: the program's patience is at its end.
 bool Connection::wait(int times, Instant began) {
+  seat_.kv->keep_locks(false);
   if (is_interrupted()) return false;
   if (patience.handler != nullptr) {
     const LoopUnlock others{home_->loop_lock()};

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "sql/parse/head.hpp"
-#include "sql/parse/possible_names.hpp"
+#include "sql/parse/node_search.hpp"
 
 namespace ddb::sqlite {
 
@@ -60,8 +60,6 @@ void CounterMarks::go_back() {
   }
 }
 
-bool changes_counters(std::string_view sql) {
-  return sql::may_name(sql, "_sequence") && sql::same_name(sql::parse_statement(sql).head.dml.table, "sqlite_sequence");
-}
+bool changes_counters(std::string_view sql) { return sql::changes_table(sql, "sqlite_sequence"); }
 
 }  // namespace ddb::sqlite

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <string>
 
-#include "sql/access/statement.hpp"
 #include "sql/numbering/database_numbers.hpp"
+#include "sql/parse/access_statement.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/write/temporary_triggers.hpp"
 #include "sqlite/calls.hpp"

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sql/parse/lexer.hpp"
+#include "sql/parse/node_search.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/syntax_tree.hpp"
 
@@ -15,23 +16,19 @@ namespace {
 /// LIKE depends on PRAGMA case_sensitive_like.
 bool uses_session_state(const sql::ParsedStatement& s) {
   constexpr std::array<std::string_view, 4> words{"LIKE", "changes", "total_changes", "last_insert_rowid"};
-  return std::ranges::any_of(words, [&](std::string_view word) { return s.contains(s.all(), word); });
+  return std::ranges::any_of(words, [&](std::string_view word) { return sql::may_call(s, word); });
 }
 
-/// REGEXP, MATCH, LIKE and GLOB call functions without parentheses.
 bool calls_any(const sql::ParsedStatement& s, const std::set<std::string>& functions) {
-  for (size_t i = 0; i < s.tokens.size() && !functions.empty(); ++i) {
-    const bool may_call = s.symbol(i + 1, "(") || s.is(i, "REGEXP") || s.is(i, "MATCH") || s.is(i, "LIKE") || s.is(i, "GLOB");
-    if (may_call && s.is_identifier(i) && functions.contains(sql::to_lower(s.name(i)))) return true;
-  }
-  return false;
+  const auto is_one = [&](size_t call) { return functions.contains(sql::to_lower(s.name(call))); };
+  return !functions.empty() && std::ranges::any_of(sql::calls_within(s, s.all()), is_one);
 }
 
 }  // namespace
 
 bool may_be_endless(const sql::ParsedStatement& s) {
-  if (s.contains(s.all(), "generate_series")) return true;
-  if (!s.contains(s.all(), "UNION")) return false;
+  if (sql::may_call(s, "generate_series")) return true;
+  if (!sql::may_have(s, s.all(), sql::NodeKind::with)) return false;
   const sql::SyntaxTree& tree = s.tree();
   return std::ranges::any_of(tree.nodes(), [&](const sql::SyntaxNode& node) {
     const sql::SyntaxNode* const part = tree.common_table_at(node.token);

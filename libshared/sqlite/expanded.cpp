@@ -4,6 +4,7 @@
 
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/syntax_tree.hpp"
 
 namespace ddb::sqlite {
 
@@ -13,13 +14,9 @@ namespace {
 std::vector<std::string> literals(std::string_view select) {
   std::vector<std::string> found;
   const sql::ParsedStatement s = sql::parse_statement(select);
-  for (size_t i = 0; i + 1 < s.tokens.size(); ++i) {
-    if (!s.is(i, "ddb_arguments") || !s.symbol(i + 1, "(")) continue;
-    const size_t end = sql::skip_parentheses(s, i + 1, s.tokens.size());
-    const auto arguments = sql::split_row(s, {i + 2, end - 1});
-    for (size_t k = 2; k < arguments.size(); ++k) found.emplace_back(s.cut(arguments[k]));
-    i = end - 1;
-  }
+  for (const sql::SyntaxNode& node : s.tree().nodes())
+    if (node.is(sql::NodeKind::call) && s.is(node.token, "ddb_arguments"))
+      for (size_t k = 2; k < node.children.size(); ++k) found.emplace_back(s.cut(node[k].span));
   return found;
 }
 

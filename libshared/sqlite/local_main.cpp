@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sql/parse/database_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/syntax_tree.hpp"
@@ -26,10 +27,8 @@ bool can_take_alias(const sql::ParsedStatement& s, const sql::SourceName& source
 bool relabel_columns(const sql::ParsedStatement& s, const std::string& database, const std::string& table,
                      const std::string& label, sql::Edits& edits) {
   bool found = false;
-  for (size_t i = 0; i + 3 < s.tokens.size(); ++i) {
-    if (!s.symbol(i + 1, ".") || !s.symbol(i + 3, ".") || !sql::same_name(s.name(i), database) ||
-        !sql::same_name(s.name(i + 2), table))
-      continue;
+  for (const size_t i : sql::database_qualifiers(s)) {
+    if (!s.symbol(i + 3, ".") || !sql::same_name(s.name(i), database) || !sql::same_name(s.name(i + 2), table)) continue;
     edits.overwrite(s.tokens[i].offset, s.tokens[i + 2].end(), label);
     found = true;
   }

@@ -24,10 +24,8 @@ std::vector<std::pair<std::string, std::string>> tables_of(const sql::ParsedStat
   const sql::Head& head = s.head;
   std::vector<std::pair<std::string, std::string>> tables;
   if (head.tag == "CREATE VIEW") return tables;
-  if (head.tag == "CREATE TRIGGER") {
-    const size_t on = sql::find_word(s, {0, s.tokens.size()}, "ON");
-    return {s.symbol(on + 2, ".") ? std::pair{s.name(on + 1), s.name(on + 3)} : std::pair{std::string{}, s.name(on + 1)}};
-  }
+  if (const sql::TokenSpan on = head.on_table; head.tag == "CREATE TRIGGER")
+    return {std::pair{on.last > on.first + 1 ? s.name(on.first) : "", s.own_name(on)}};
   for (const sql::SourceName& source : sql::sources_of(s))
     tables.emplace_back(source.schema == source.name ? "" : s.name(source.schema), s.name(source.name));
   if (changes_rows(head.kind)) tables.emplace_back(head.dml.schema, head.dml.table);

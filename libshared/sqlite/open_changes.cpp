@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sql/parse/head.hpp"
+#include "sql/parse/node_search.hpp"
 #include "sqlite/connection.hpp"
 
 namespace ddb::sqlite {
@@ -14,9 +15,7 @@ constexpr int held_attempts_max = 40;  // each one that fails is another transac
 
 bool has_subquery(const Statement& statement) {
   const sql::ParsedStatement parsed = sql::parse_statement(statement.sql);
-  for (size_t i = 0; i < parsed.tokens.size(); ++i)
-    if (parsed.is(i, "SELECT")) return true;
-  return false;
+  return sql::may_have(parsed, parsed.all(), sql::NodeKind::select);
 }
 
 sql::SqlResult<sql::StatementResult> run_in_session(const Statement& statement, Answer& answer) {

@@ -138,12 +138,15 @@ bool Prefetch::may_read_now() {
   return true;
 }
 
-/// A query of one table whose earlier runs have read only once gets no copy before it reads again.
-std::vector<TableCopies::Fetch> Prefetch::plan_tables(const Snapshot& snapshot) {
+/// A query of one table whose earlier runs have read only once gets no copy before it, or its transaction, reads that table again.
+std::vector<TableCopies::Fetch> Prefetch::plan_tables(Snapshot& snapshot) {
   const auto schema = context_.session.present_schema();
   TableCopies::Query& query = context_.cache.query(text_, *schema);
   if (reads_made_ > 1) query.reads_again = true;
-  if (std::exchange(query.has_run, true) && !query.names_several && !query.reads_again) return {};
+  bool is_repeated = false;
+  if (is_in_transaction())
+    for (const uint64_t id : query.tables) is_repeated |= !snapshot.queried.insert(id).second;
+  if (std::exchange(query.has_run, true) && !is_repeated && !query.names_several && !query.reads_again) return {};
   has_planned_ = true;
   std::vector<TableCopies::Fetch> fetches;
   for (const uint64_t id : query.tables) {
@@ -165,6 +168,7 @@ void Prefetch::fetch_all(Snapshot& snapshot, const ReadRequest& needed, std::vec
   if (!is_guessed && !bytes_of(needed)) return;
   if (!is_guessed) fetched_.push_back({needed});
 
+  snapshot.txn.choose_snapshot(env::Snapshot::fresh);  // no leader confirms what a copy answers (P20)
   const auto requests = std::make_shared<TableRequests>();
   const auto send = [&](env::KvTxn& txn, ReadRequest request, std::optional<Result<ReadResult>>& result, size_t& left) {
     ++left;

@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -34,6 +35,7 @@ struct Snapshot {
   env::ReadCounts* counts = nullptr;  // as in its TxnOptions
   Timestamp copied_at{};
   std::map<uint64_t, Copy> copies{};  // by table
+  std::set<uint64_t> queried{};       // the tables that its queries have named
 };
 
 /// Of one run of a query. Needs the loop lock.
@@ -67,7 +69,7 @@ class Prefetch {
   };
   struct TableRequests;
 
-  std::vector<TableCopies::Fetch> plan_tables(const Snapshot& snapshot);
+  std::vector<TableCopies::Fetch> plan_tables(Snapshot& snapshot);
   void fetch_all(Snapshot& snapshot, const ReadRequest& needed, std::vector<TableCopies::Fetch> tables);
   void keep_copies(Snapshot& snapshot, TableRequests& requests);
   std::optional<ReadResult> read_copy(Snapshot& snapshot, const ReadRequest& request) const;

@@ -4,13 +4,14 @@
 #include <cstdlib>
 
 #include "shell/dump.hpp"
-#include "sql/access/statement.hpp"
 #include "sql/numbering/database_numbers.hpp"
+#include "sql/parse/access_statement.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/row/query.hpp"
+#include "sql/session/pragma.hpp"
 #include "sqlite/answer_table.hpp"
 #include "sqlite/calls.hpp"
 #include "sqlite/copy.hpp"
@@ -228,6 +229,7 @@ std::optional<int> prepare_dumped(Statement& statement, const sql::ParsedStateme
 std::optional<int> prepare_for(Statement& statement, size_t begin, unsigned flags, sqlite3_stmt** stmt) {
   Connection& connection = statement.connection;
   const auto parsed = sql::parse_statement(statement.sql);
+  if (const auto wrong = sql::pragma_syntax_error(parsed)) return refuse(connection, *wrong, begin);
   statement.writes = may_write(parsed.head) || parsed.is(0, "TRUNCATE");
   if (connection.local) return prepare_local(statement, parsed, flags, stmt);
   if (const auto loaded = connection.dumped.load_before(connection, statement.sql); !loaded)

@@ -31,6 +31,11 @@ void RowLog::note_changes(sqlite3* inner, Detail detail) {
   changes_.clear();
 }
 
+void RowLog::statement_begins() {
+  changes_.clear();
+  if (before_changes) before_changes();
+}
+
 void RowLog::keep_rowids(bool keep) {
   keeps_ = keep;
   if (keep) return;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -34,6 +35,9 @@ class RowLog final : public sql::RowWatcher {
   /// It tells `counters` of rowids that are drawn or written.
   explicit RowLog(CounterMarks& counters) : counters_{counters} {}
 
+  /// Called when a statement begins to change rows. It may suspend the caller.
+  std::function<void()> before_changes;
+
   /// Before each statement. `inner`: the session's connection.
   void note_changes(sqlite3* inner, Detail detail);
   std::vector<RowChange> take_changes() { return std::exchange(changes_, {}); }
@@ -49,7 +53,7 @@ class RowLog final : public sql::RowWatcher {
   bool drew_autoincrement() const { return drew_autoincrement_; }
 
   void transaction_begins() override { next_ = 0; }
-  void statement_begins() override { changes_.clear(); }
+  void statement_begins() override;
   std::optional<int64_t> earlier_rowid(uint64_t table) override;
   void drew_rowid(uint64_t table, int64_t rowid) override;
   void changes(const sql::Table& table, const sql::RowView* before, const sql::RowView* after) override;

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "sql/parse/relation_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/statement.hpp"
@@ -57,9 +58,8 @@ class SchemaCopy {
   /// Returns how many rows the statement has changed.
   Result<int64_t> edit(const sql::ParsedStatement& s, std::span<const sql::Parameter> arguments) {
     sql::Edits edits{s.text};
-    for (size_t i = 0; i < s.tokens.size(); ++i)
-      if ((s.is_identifier(i) || i == s.head.dml.target.last - 1) && is_schema_table(s.name(i)))
-        edits.replace(s.tokens[i].offset, s.tokens[i].end(), "edited");
+    for (const sql::RelationName& one : sql::relation_names(s))
+      if (const size_t i = one.token; is_schema_table(s.name(i))) edits.replace(s.tokens[i].offset, s.tokens[i].end(), "edited");
     const auto query = sql::Query::prepare(db_.get(), edits.apply());
     if (!query) return std::unexpected(query.error());
     std::vector<sql::ValueView> values;

@@ -14,7 +14,9 @@ class SessionKv::Txn final : public env::KvTxn {
   Txn(SessionKv& owner, std::unique_ptr<env::KvTxn> txn, const env::TxnOptions& options)
       : owner_{owner}, txn_{std::move(txn)}, reads_past_{options.read_ts}, snapshot_{owner.kv_, *txn_, options.counts} {}
   ~Txn() override {
-    if (is_open()) owner_.open_ = nullptr;
+    if (!is_open()) return;
+    owner_.open_ = nullptr;
+    if (has_conflict_ && owner_.keeps_locks_) owner_.kept_ = owner_.kv_.begin({.locks = txn_->pass_locks()}).value_or(nullptr);
   }
   Txn(const Txn&) = delete;
   Txn& operator=(const Txn&) = delete;
@@ -40,6 +42,7 @@ class SessionKv::Txn final : public env::KvTxn {
   Value get_for_update(const Bytes& key) override {
     Value value = txn_->get_for_update(key);
     if (value) note(key, value->has_value(), env::LockMode::no_key_update);
+    else note(value.error());
     return value;
   }
   /// Only outside of a transaction.
@@ -57,6 +60,7 @@ class SessionKv::Txn final : public env::KvTxn {
   }
   Result<bool> get_together(std::span<env::KeyGroup> groups) override {
     auto is_read = txn_->get_together(groups);
+    if (!is_read) note(is_read.error());
     if (!is_read.value_or(false)) return is_read;
     for (const env::KeyGroup& group : groups)
       for (size_t i = 0; i < group.keys.size(); ++i) note(group.keys[i], group.values[i].has_value(), group.lock);
@@ -64,6 +68,7 @@ class SessionKv::Txn final : public env::KvTxn {
   }
   Result<Timestamp> commit(std::vector<env::Write> writes) override {
     const bool writes_keys = !writes.empty();
+    if (writes_keys && is_open() && owner_.before_commit) owner_.before_commit();
     auto committed = txn_->commit(std::move(writes));
     if (committed && writes_keys && owner_.on_commit) owner_.on_commit(*committed);
     return committed;
@@ -82,6 +87,13 @@ class SessionKv::Txn final : public env::KvTxn {
   Result<env::BatchPage> read_batch(const env::BatchRequest& request) override {
     return prefetches() ? fetch<env::BatchPage>(request) : txn_->read_batch(request);
   }
+  void read_cells(env::Cells cells) override { txn_->read_cells(cells); }
+  void choose_snapshot(env::Snapshot source) override {
+    if (source == env::Snapshot::current || source == env::Snapshot::fresh) txn_->choose_snapshot(source);
+  }
+  void prefetch(const std::vector<env::KeyGuess>& guesses) override { txn_->prefetch(guesses); }
+  bool has_prefetched() const override { return txn_->has_prefetched(); }
+  void discard_prefetched() override { txn_->discard_prefetched(); }
   void validate_reads(bool on) override { txn_->validate_reads(on); }
   void next_statement(bool again) override { txn_->next_statement(again); }
   void keep(std::span<const Bytes> keys, bool alone) override { txn_->keep(keys, alone); }
@@ -102,8 +114,10 @@ class SessionKv::Txn final : public env::KvTxn {
   }
   Values noted(std::span<const Bytes> keys, Values values, env::Lock how) {
     for (size_t i = 0; values && i < keys.size(); ++i) note(keys[i], (*values)[i].has_value(), how);
+    if (!values) note(values.error());
     return values;
   }
+  void note(const Error& error) { has_conflict_ = error.code == Code::conflict; }
   void note(const Bytes& key, bool is_present, env::Lock how) {
     if (!has_read()) first_read_ = key;
     if (is_open()) owner_.note_key(key, is_present, how);
@@ -116,16 +130,30 @@ class SessionKv::Txn final : public env::KvTxn {
   SessionKv& owner_;
   const std::unique_ptr<env::KvTxn> txn_;
   const bool reads_past_;
+  bool has_conflict_ = false;
   Snapshot snapshot_;
   std::variant<std::monostate, Bytes, env::ScanRequest> first_read_;
 };
 
 Result<std::unique_ptr<env::KvTxn>> SessionKv::begin(const env::TxnOptions& options) {
-  auto begun = kv_.begin(options);
+  const bool is_of_statement = options.lease != nullptr;  // nothing else runs under the schema's lease
+  env::TxnOptions completed = options;
+  if (is_of_statement) completed.first_ts = std::exchange(first_ts_, {});
+  if (is_of_statement && kept_) completed.locks = std::exchange(kept_, nullptr)->pass_locks();
+  auto begun = kv_.begin(completed);
   if (!begun) return begun;
   auto txn = std::make_unique<Txn>(*this, *std::move(begun), options);
-  if (options.lease != nullptr) open_ = txn.get();  // only statements run under the schema's lease
+  if (is_of_statement) open_ = txn.get();
   return txn;
+}
+
+void SessionKv::take_timestamp() {
+  if (open_ == nullptr) first_ts_ = kv_.now().value_or(Timestamp{});
+}
+
+void SessionKv::keep_locks(bool on) {
+  keeps_locks_ = on;
+  if (!on) kept_.reset();
 }
 
 void SessionKv::note_key(const Bytes& key, bool is_present, env::Lock lock) {
@@ -153,6 +181,7 @@ void SessionKv::end_statement(bool has_rows) {
 SessionKv::Exposure SessionKv::exposure() const { return shown_.empty() ? exposure_ : Exposure::rows; }
 
 void SessionKv::forget_reads() {
+  forget_timestamp();
   searched_ = false;
   found_.clear();
   shown_.clear();

@@ -35,8 +35,17 @@ class SessionKv final : public env::Kv {
   /// Moves that to the present. Errors: conflict if something that it has read has changed; those of a read.
   Result<void> move_to_present();
 
+  /// Asks for the timestamp of the running change now, if its transaction has none, so that other requests share the round trip.
+  void take_timestamp();
+  /// Call it after each run of a statement.
+  void forget_timestamp() { first_ts_ = {}; }
+  /// While it is on, a transaction that has met a conflict leaves its row locks to the next one, which replays it (K13).
+  void keep_locks(bool on);
+
   /// While a query runs, its reads go through this.
   std::optional<Prefetch> prefetch;
+  /// Called when the transaction of a statement is about to commit.
+  std::function<void()> before_commit;
   /// Called with the timestamp of each commit that writes.
   std::function<void(Timestamp)> on_commit;
 
@@ -58,6 +67,9 @@ class SessionKv final : public env::Kv {
   std::set<Bytes> found_;  // unlocked keys with a row that it has read
   std::set<Bytes> shown_;  // the same of earlier statements with rows, until they are locked
   Exposure exposure_ = Exposure::none;
+  Timestamp first_ts_{};
+  bool keeps_locks_ = false;
+  std::unique_ptr<env::KvTxn> kept_;  // has those locks in between
 };
 
 }  // namespace ddb::sqlite

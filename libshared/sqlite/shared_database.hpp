@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -9,6 +10,7 @@
 
 #include "gateway/open_database.hpp"
 #include "gateway/writers.hpp"
+#include "sql/numbering/row_ids.hpp"
 #include "sqlite/prefetch.hpp"
 
 namespace ddb::sqlite {
@@ -24,9 +26,10 @@ struct SharedDatabase {
   WriteLock* holder = nullptr;  // of the write lock, if that is in this process
   std::set<const WriteLock*> lenders{};
   std::thread::id first_writer{};
-  bool has_other_writers = false;          // threads besides the first
-  std::set<uint64_t> begins_readers{};     // digests of first queries whose last transaction did not write
-  std::set<std::string> reported_paths{};  // of copied stubs
+  bool has_other_writers = false;                           // threads besides the first
+  std::set<uint64_t> begins_readers{};                      // digests of first queries whose last transaction did not write
+  std::set<std::string> reported_paths{};                   // of copied stubs
+  std::map<uint64_t, sql::RowIds::Demand> rowid_demands{};  // of recent turns, by a digest of their first statement
   KnownReads known_reads{};
   TableCopies tables{};
 };

@@ -4,9 +4,9 @@
 #include <iterator>
 #include <utility>
 
+#include "batch/selector.hpp"
 #include "codec/group_key.hpp"
 #include "codec/key.hpp"
-#include "codec/selector.hpp"
 #include "env/span.hpp"
 
 namespace ddb::sqlite {
@@ -37,7 +37,7 @@ std::optional<ReadResult> TableCopy::answer(const ReadRequest& request, uint64_t
   if (const auto* batch = std::get_if<env::BatchRequest>(&request)) return read_batch(*batch, examined);
   const auto& page = std::get<env::ScanRequest>(request);
   if (page.select.empty()) return scan(page, nullptr, examined);
-  auto selector = codec::Selector::open(page.select);
+  auto selector = batch::Selector::open(page.select);
   return selector ? scan(page, &*selector, examined) : std::nullopt;
 }
 
@@ -55,9 +55,9 @@ std::optional<ReadResult> TableCopy::get(const GetRequest& request, uint64_t& ex
 
 /// It follows no entry to its row (R8): the read of that row costs no message either.
 std::optional<ReadResult> TableCopy::read_batch(const env::BatchRequest& request, uint64_t& examined) const {
-  std::optional<codec::Selector> selector;
+  std::optional<batch::Selector> selector;
   if (!request.select.empty()) {
-    auto opened = codec::Selector::open(request.select);
+    auto opened = batch::Selector::open(request.select);
     if (!opened) return std::nullopt;
     selector = *std::move(opened);
   }
@@ -76,7 +76,7 @@ std::optional<ReadResult> TableCopy::read_batch(const env::BatchRequest& request
   return batch;
 }
 
-std::optional<env::ScanPage> TableCopy::scan(const env::ScanRequest& request, codec::Selector* selector,
+std::optional<env::ScanPage> TableCopy::scan(const env::ScanRequest& request, batch::Selector* selector,
                                              uint64_t& examined) const {
   const env::KeySpan& span = request.span;
   if (!env::contains(span_, span)) return std::nullopt;

@@ -9,7 +9,7 @@
 
 #include "env/kv.hpp"
 
-namespace ddb::codec {
+namespace ddb::batch {
 class Selector;
 }
 
@@ -41,7 +41,7 @@ class TableCopy {
  private:
   std::optional<ReadResult> get(const GetRequest& request, uint64_t& examined) const;
   std::optional<ReadResult> read_batch(const env::BatchRequest& request, uint64_t& examined) const;
-  std::optional<env::ScanPage> scan(const env::ScanRequest& request, codec::Selector* selector, uint64_t& examined) const;
+  std::optional<env::ScanPage> scan(const env::ScanRequest& request, batch::Selector* selector, uint64_t& examined) const;
 
   env::KeySpan span_;
   std::map<Bytes, Bytes> rows_;

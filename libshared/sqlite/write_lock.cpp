@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sql/parse/head.hpp"
+#include "sql/parse/node_search.hpp"
 #include "sqlite/answer.hpp"
 
 namespace ddb::sqlite {
@@ -16,20 +17,22 @@ constexpr Duration writer_patience_within_thread = 3 * WriteLock::least_wait;
 constexpr Duration idle_before_stalled = std::chrono::seconds{3};
 
 /// Queries that differ only in their literals have the same.
-uint64_t digest_of_shape(std::string_view query) {
-  uint64_t digest = 1;
-  const sql::ParsedStatement s = sql::parse_statement(query);
-  for (size_t i = 0; i < s.tokens.size(); ++i)
-    if (s.is_identifier(i)) digest = mix(digest, s.at(i));
-  return digest;
-}
+uint64_t digest_of_shape(std::string_view query) { return mix(1, std::string_view{sql::without_values(query)}); }
 
 }  // namespace
 
 WriteLock::WriteLock(ClusterClient& home, const Seat& seat, const std::atomic<bool>& interrupted)
-    : home_{home}, seat_{seat}, shared_{*seat.shared}, interrupted_{interrupted}, idle_timer_{home.loop()} {}
+    : home_{home},
+      seat_{seat},
+      shared_{*seat.shared},
+      interrupted_{interrupted},
+      idle_timer_{home.loop()},
+      rowids_{home.fibers(), seat} {}
 
-Result<void> WriteLock::take(Duration wait) {
+Result<void> WriteLock::take(Duration wait, std::string_view statement) {
+  constexpr size_t opening_bytes_max = 128;
+  const uint64_t opening = digest_of_shape(statement.substr(0, opening_bytes_max));
+  if (!lock_ && writers() != Writers::concurrent) rowids_.expect(opening);
   wanted_to_write_ = true;
   const std::thread::id self = std::this_thread::get_id();
   if (shared_.first_writer == std::thread::id{}) shared_.first_writer = self;
@@ -49,7 +52,7 @@ Result<void> WriteLock::take(Duration wait) {
   }
   state_ = State::held;
   shared_.lenders.erase(this);
-  if (writers() != Writers::concurrent) seat_.database->catalog().row_ids().begin_turn();  // WL2
+  if (writers() != Writers::concurrent) rowids_.begin(opening);
   return {};
 }
 
@@ -109,7 +112,16 @@ void WriteLock::lend() {
   shared_.lenders.insert(this);
 }
 
+/// Before the next writer can ask for them.
+void WriteLock::return_rowids() {
+  is_idle_ = false;
+  rowids_.wait();
+  if (is_held()) rowids_.end();
+  rowids_.wait();
+}
+
 void WriteLock::release() {
+  if (is_held()) rowids_.end();
   lock_.reset();
   state_ = State::free;
   shared_.lenders.erase(this);
@@ -117,6 +129,7 @@ void WriteLock::release() {
 }
 
 void WriteLock::end_transaction() {
+  if (is_held()) return_rowids();
   const bool had_lock = lock_ != nullptr;
   if (is_exclusive() && (is_held() || state_ == State::kept)) state_ = State::kept, lending_ = Lending::never;
   else release();

@@ -31,6 +31,7 @@
 #include "gateway/database_lock.hpp"
 #include "net/loop.hpp"
 #include "sqlite/cluster_client.hpp"
+#include "sqlite/turn_rowids.hpp"
 
 namespace ddb::sqlite {
 
@@ -44,7 +45,7 @@ class WriteLock {
 
   /// All must outlive it. `interrupted` ends its waits.
   WriteLock(ClusterClient& home, const Seat& seat, const std::atomic<bool>& interrupted);
-  ~WriteLock() { release(); }
+  ~WriteLock() { return_rowids(), release(); }
   WriteLock(const WriteLock&) = delete;
   WriteLock& operator=(const WriteLock&) = delete;
 
@@ -60,8 +61,10 @@ class WriteLock {
   bool is_early() const { return state_ == State::early; }
   bool is_lent() const { return state_ == State::lent; }
 
-  /// Errors: busy if it is not free within `wait`; those of the cluster.
-  Result<void> take(Duration wait);
+  TurnRowids& rowids() { return rowids_; }
+
+  /// `statement` is about to run. Errors: busy if the lock is not free within `wait`; those of the cluster.
+  Result<void> take(Duration wait, std::string_view statement);
   /// WL6. Goes on without the lock if that is not free soon.
   void take_early(std::string_view query);
   /// Its transaction takes the lock back with its next statement, if it has written.
@@ -90,6 +93,7 @@ class WriteLock {
   /// WL4: the holder that this one may take the lock from; nullptr: none.
   WriteLock* lender() const;
   bool shares_thread_with_lender() const;
+  void return_rowids();
   void lend_if_idle();
   void watch_holder(net::Timer& timer, std::thread::id waiter);
 
@@ -107,6 +111,7 @@ class WriteLock {
   net::Timer idle_timer_;
   uint64_t first_query_ = 0;  // its digest; zero: the transaction has had none
   bool wanted_to_write_ = false;
+  TurnRowids rowids_;
 };
 
 }  // namespace ddb::sqlite

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/rule.hpp"
+#include "txn/read_times.hpp"
 #include "txn/validation.hpp"
 
 namespace ddb::txn {
@@ -13,7 +14,7 @@ proto::PrepareRequest Attempt::prepare_request(std::vector<env::Write> writes, s
   auto proofs = proofs_in(plan_.proofs, writes, read_spans);
   return {.attempt = plan_.attempt, .anchor = anchor(), .read_ts = plan_.read_ts, .writes = std::move(writes),
           .read_spans = std::move(read_spans), .record = proto::RecordKind::none, .keys = {}, .makes_room = plan_.makes_room,
-          .proofs = std::move(proofs), .keeps_locks = plan_.proofs != nullptr};
+          .proofs = std::move(proofs), .keeps_locks = has_lock_proofs(plan_.proofs)};
 }
 
 /// The anchor's prepare again, of its first key alone: it changes nothing (P6), and is heard. Not before the record is there:
@@ -38,7 +39,7 @@ void Attempt::validate(std::vector<env::KeySpan> spans, Timestamp at, std::funct
       if (!self->over_) then(std::forward<decltype(with)>(with)...);
     };
   };
-  txn::validate(calls_, ranges_, {plan_.attempt, plan_.read_ts, at, std::move(spans), plan_.steps, plan_.there, plan_.cache, plan_.proofs},
+  txn::validate(calls_, ranges_, {plan_.attempt, plan_.read_ts, at, std::move(spans), plan_.steps, plan_.cache, plan_.proofs},
                 {.passed = unless_over(std::move(passed)),
                  .failed = unless_over([this](Error error) { fail(std::move(error)); }),
                  .met = unless_over([this](const proto::Locked& locked, std::function<void()> again) { meet(locked, std::move(again)); })});
@@ -83,6 +84,7 @@ void Attempt::decided(const proto::RangeReply& reply) {
 
 void Attempt::tidy_up(Timestamp commit_ts) {
   resolve_locks(commit_ts, [self = shared_from_this()](bool all) {
+    if (self->plan_.sends_riders) self->calls_.relax();
     if (all) self->calls_.call(self->anchor(), proto::ForgetRequest{self->plan_.attempt, self->anchor()}, [](Answer) {});
   });
 }

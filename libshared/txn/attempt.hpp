@@ -20,7 +20,7 @@
 #include "txn/read_cache.hpp"
 #include "txn/recovery.hpp"
 #include "txn/steps.hpp"
-#include "txn/existence_reads.hpp"
+#include "txn/cell_reads.hpp"
 
 namespace ddb::txn {
 
@@ -30,11 +30,11 @@ struct AttemptPlan {
   Writes writes;  // the first one's key is the anchor
   std::vector<env::KeySpan> read_spans;
   Steps steps{};  // of these
-  ExistenceReads there{};  // of these, where it is enough that a row is there
   bool makes_room = false;  // A11
   const ReadCache* cache = nullptr;  // E6
   Spilled spilled{};  // only of a LargeAttempt
   ProofList proofs{};  // K21
+  bool sends_riders = false;  // P18
 };
 
 class Attempt : public std::enable_shared_from_this<Attempt> {
@@ -78,7 +78,8 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
   void decide(Timestamp commit_ts);
   void decided(const proto::RangeReply& reply);
   void commit(Timestamp commit_ts);
-  void tidy_up(Timestamp commit_ts);
+  /// Once the record says COMMITTED.
+  virtual void tidy_up(Timestamp commit_ts);
   void fail(Error error);
   void meet(const proto::Locked& locked, std::function<void()> again);
   bool reroute();

@@ -28,7 +28,7 @@ Calls::CallId Calls::call(Bytes key, std::shared_ptr<const proto::RangeRequestBo
 void Calls::send(CallId id, Call& call) {
   call.token = ++last_token_;
   by_token_[call.token] = id;
-  sends_.push_back({.token = call.token, .key = call.key, .body = call.body, .repeats = call.repeats, .errand = call.errand});
+  sends_.push_back({.token = call.token, .key = call.key, .body = call.body, .repeats = call.repeats, .errand = call.errand, .is_lazy = is_lazy_});
 }
 
 std::map<Calls::CallId, Calls::Call>::iterator Calls::find(uint64_t token) {

@@ -30,6 +30,7 @@ struct Send {
   std::shared_ptr<const proto::RangeRequestBody> body;
   uint32_t repeats = 0;  // the same request was sent this often before, in vain: wait accordingly
   proto::Errand errand = proto::Errand::goes_on;
+  bool is_lazy = false;  // P21: nobody waits for it, so it may wait for another request to its node
 };
 
 struct Answer {
@@ -45,6 +46,9 @@ class Calls {
   CallId call(Bytes key, proto::RangeRequestBody body, Done done, proto::Errand errand = proto::Errand::goes_on);
   CallId call(Bytes key, std::shared_ptr<const proto::RangeRequestBody> body, Done done,
               proto::Errand errand = proto::Errand::goes_on);
+
+  /// P21: all requests from now on are lazy.
+  void relax() { is_lazy_ = true; }
 
   // Unknown tokens are late, and ignored.
   void reply(uint64_t token, proto::RangeReply&& reply);
@@ -92,6 +96,7 @@ class Calls {
   CallId last_call_ = 0;
   uint64_t last_token_ = 0;
   uint64_t steps_ = 0;
+  bool is_lazy_ = false;
 };
 
 /// The request was turned away before it was evaluated: the same one may be answered later, or elsewhere.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -11,6 +12,7 @@
 #include "proto/changes.hpp"
 #include "txn/large_attempt.hpp"
 #include "txn/makes_room.hpp"
+#include "txn/read_times.hpp"
 #include "txn/staged_attempt.hpp"
 #include "txn/validation.hpp"
 
@@ -38,6 +40,13 @@ bool certain(Code code) {
 Error unanswered(const Error& trouble) {
   if (trouble.code == Code::try_again) return trouble;
   return {Code::unavailable, trouble.message.empty() ? "no answer in time" : trouble.message, trouble.hint, trouble.detail};
+}
+
+/// P20: only a fresh timestamp will do.
+bool is_unconfirmed(const RangeReply& reply) {
+  const auto* error = std::get_if<Error>(&reply);
+  const auto* rows = std::get_if<proto::ReadReply>(&reply);
+  return error != nullptr ? error->code == Code::too_old : rows != nullptr && !rows->is_newest;
 }
 
 /// K15: the first write is the anchor.
@@ -94,6 +103,11 @@ Timestamp Coordinator::highest_used() const {
   return std::max({read_ts_, latest_read_, now_since_.value_or(Timestamp{}), id_.id, id_.c0, locks});
 }
 
+Timestamp Coordinator::oldest_ts() const {
+  if (current_ && choosing_) return {};
+  return isolation_ == env::Isolation::read_committed && id_.id ? id_.id : read_ts_;
+}
+
 void Coordinator::timestamp(Result<Timestamp> ts, Timestamp latest) {
   if (!std::exchange(timestamp_wanted_, false)) return;  // given up
   if (std::exchange(is_timestamp_stale_, false) && phase_ == Phase::open) return reads_.empty() ? void() : want_timestamp();
@@ -122,14 +136,15 @@ void Coordinator::spare_timestamp(Timestamp spare, Timestamp latest) {
   timestamp(spare, latest);
 }
 
-/// K2, for what was read without a timestamp.
+/// K2 or P22, for what was read without a timestamp.
 void Coordinator::settle_now(Timestamp at) {
   moving_ = true;
-  const auto passed = [this, at, statement = statement_] {
+  const auto passed = [this, statement = statement_](Timestamp valid) {
     if (statement != statement_) return;
     moving_ = false;
     if (phase_ != Phase::open) return;
-    read_ts_ = at;
+    read_ts_ = valid;
+    current_.reset();
     now_since_.reset();
     send_waiting_reads();
   };
@@ -138,7 +153,8 @@ void Coordinator::settle_now(Timestamp at) {
     moving_ = false;
     while (phase_ == Phase::open && !reads_.empty()) finish_read(reads_.begin()->first, std::unexpected(error));
   };
-  validate_reads(*now_since_, at, passed, failed);
+  if (!current_) return validate_reads(*now_since_, at, [passed, at] { passed(at); }, failed);
+  current_->find_bound(calls_, ranges_, *now_since_, at, [passed, failed](Result<Timestamp> bound) { bound ? passed(*bound) : failed(bound.error()); });
 }
 
 void Coordinator::reply(uint64_t token, RangeReply reply) {
@@ -151,7 +167,7 @@ void Coordinator::no_answer(uint64_t token, const Error& why) { calls_.no_answer
 void Coordinator::give_up() {
   LockedRows locked = locked_;
   for (const auto& [id, read] : reads_)
-    if (read.lock != env::LockMode::none) locked.add(read.key);  // or has its place there
+    if (read.lock != env::LockMode::none && read.guess == Guess::no) locked.add(read.key);  // or has its place there
   if (row_call_ != 0) locked.add(row_awaited_);
   timestamp_wanted_ = false;
   moving_ = false;
@@ -188,16 +204,21 @@ uint64_t Coordinator::read_now(Bytes key, bool asked) {
   const bool is_near = !asked && (ranges_.reads_near(key) || (cache() != nullptr && cache()->knows(key)));
   if (has_read_ || read_ts_ || is_near || snapshot_ != env::Snapshot::fresh) return read(std::move(key), std::move(request));
   has_read_ = true;
+  current_.reset();
   reads_[++last_read_] = {.key = std::move(key), .request = std::move(request), .validated = validates_};
   send_read(last_read_);
   return last_read_;
 }
 
-Coordinator::ReadId Coordinator::add_read(Bytes key, proto::ReadRequest&& request, env::LockMode lock) {
+Coordinator::ReadId Coordinator::add_read(Bytes key, proto::ReadRequest&& request, env::LockMode lock, Guess guess) {
   DDB_ASSERT(phase_ == Phase::open);
+  if (current_ && !has_read_) read_ts_ = current_->known(), choosing_ = true;
   if (!std::exchange(has_read_, true) && snapshot_ != env::Snapshot::fresh) read_ts_ = latest_read_;
   const ReadId id = ++last_read_;
-  reads_.try_emplace(id, std::move(key), std::move(request), lock).first->second.validated = validates_;
+  Read& added = reads_.try_emplace(id, std::move(key), std::move(request), lock).first->second;
+  added.validated = validates_;
+  added.cells = cells_;
+  if (guess != Guess::no) reads_.at(id).guess = guess;
   if (moving_) return id;
   read_ts_ ? send_read(id) : want_timestamp();
   return id;
@@ -218,11 +239,13 @@ void Coordinator::send_read(ReadId id) {
   if (now_since_) return void(read.call = 0);  // settle_now() sends it
   if (choosing_ && chooser_ != 0 && chooser_ != id) return;
   if (choosing_) chooser_ = id;
-  if (reuses_snapshot() && !leader_can_confirm(read)) {
+  const bool lacks_id = read.lock != env::LockMode::none && !id_.id;  // its leader has taken its timestamp (P20)
+  if (lacks_id || ((reuses_snapshot() || current_) && !leader_can_confirm(read))) {
     read.call = 0;
     return moving_ ? void() : end_reuse();
   }
   read.request.wants_newest = reuses_snapshot();
+  read.request.wants_current = current_.has_value();
   read.request.newest = choosing_;
   read.request.read_ts = read_ts_;
   const bool locks = read.lock != env::LockMode::none;
@@ -232,7 +255,7 @@ void Coordinator::send_read(ReadId id) {
     read.request.lock = read.lock;
     read.request.number = ++lock_requests_;
     read.request.session = options_.session;
-    read.request.earlier = few_keys_read();
+    std::tie(read.request.earlier, read.request.earlier_cells) = few_keys_read();
     read.request.is_leased = options_.leases_locks;
     read.request.sees_holders = options_.proves_locks && isolation_ == env::Isolation::read_committed;
   }
@@ -241,6 +264,8 @@ void Coordinator::send_read(ReadId id) {
   read.request.anywhere = (read_ts_given_ || ranges_.reads_near(read.key) || read.request.index) && !locks && read_ts_;
   if (read.request.anywhere && proto::asks_for_recent_changes(read.request.select, read_ts_)) read.request.anywhere = false;  // J4
   if (read_ts_given_) read.request.postponed = recovery_.postponed();  // J3
+  if (read.guess != Guess::no) prefetched_.note_sent(read.request);
+  else if (!prefetched_.empty() && answers_from_prefetched(id, read)) return;
   if (auto hit = cache() != nullptr ? cache()->find(read.key, read.request) : std::nullopt) {
     read.call = cached_call;
     cache_hits_.emplace_back(id, *std::move(hit));
@@ -249,25 +274,78 @@ void Coordinator::send_read(ReadId id) {
   read.call = calls_.call(read.key, read.request, [this, id](Answer&& answer) { read_answered(id, std::move(answer.reply)); }, errand());
 }
 
+uint64_t Coordinator::prefetch(std::vector<Bytes> keys, env::Lock mode, bool may_move) {
+  return add_lock(std::move(keys), mode, false, may_move ? Guess::movable : Guess::fixed);
+}
+
+/// PF3: a lock cannot be made weaker again, so no guess makes one stronger. A repetition keeps all locks of its last attempt anyway (K13).
+std::optional<env::Lock> Coordinator::lock_to_prefetch(const env::KeyGuess& guess) const {
+  if (read_ts_given_ || (cache() != nullptr && cache()->knows(guess.key))) return std::nullopt;
+  const bool is_weakest = guess.lock.mode <= env::LockMode::key_share && guess.lock.absent == env::LockMode::none;
+  const bool may_lock = is_weakest || has_taken_locks_ || !locked_.keys().contains(guess.key);
+  const Timestamp at = has_read_ || snapshot_ != env::Snapshot::shared ? read_ts_ : latest_read_;
+  return may_lock ? prefetched_.lock_to_fetch(guess, at) : prefetched_.lock_to_fetch({guess.key}, at);
+}
+
+/// PF1, PF2. False: the read has to be sent.
+bool Coordinator::answers_from_prefetched(ReadId id, Read& read) {
+  const bool locks = read.lock != env::LockMode::none;
+  if (prefetched_.is_in_the_way(read.request) && DDB_KEEPS("PF2")) return discard_prefetched(), false;
+  auto reply = prefetched_.answer(read.request);
+  if (!reply) {
+    if (locks && DDB_KEEPS("PF2")) read.waits_later |= std::exchange(read.request.waits, false);
+    return false;
+  }
+  if (locks) note_locked(read.request.keys);  // now, because another read may discard the guesses before take()
+  read.call = cached_call;
+  cache_hits_.emplace_back(id, *std::move(reply));
+  return true;
+}
+
+void Coordinator::discard_prefetched() {
+  if (prefetched_.empty()) return;
+  for (auto next = reads_.begin(); next != reads_.end();) {
+    const auto& [id, read] = *next++;
+    if (read.guess == Guess::no) continue;
+    calls_.cancel(read.call);
+    finish_read(id, proto::ReadReply{});
+  }
+  const PrefetchedRows discarded = std::exchange(prefetched_, {});
+  std::set<Bytes> unused = discarded.locked_keys();
+  std::erase_if(unused, [&](const Bytes& key) { return locked_.keys().contains(key); });
+  if (DDB_KEEPS("PF3")) give_back(std::move(unused), false, discarded.last_request());
+}
+
 void Coordinator::send_waiting_reads() {
   for (const auto& [id, read] : reads_) {
     if (read.call == 0 && !moving_) send_read(id);
   }
 }
 
-/// P16. With a fresh timestamp, a near replica or the cache would spare the trip to the leader.
+/// P16, P20. With a fresh timestamp, a near replica or the cache would spare the trip to the leader.
 bool Coordinator::leader_can_confirm(const Read& read) const {
-  if (read.request.scan || read.request.keys.empty() || ranges_.reads_near(read.key)) return false;
+  const bool fits = current_ ? read.lock == env::LockMode::none && current_->admits(read.request) : !read.request.scan && !read.request.keys.empty();
+  if (!fits || ranges_.reads_near(read.key)) return false;
   return cache() == nullptr || !cache()->knows(read.key);
 }
 
 /// P16: all reads that are under way start again at a fresh timestamp, once K2 has validated the answered ones there.
 void Coordinator::end_reuse() {
   snapshot_ = env::Snapshot::fresh;
+  if (current_ && (choosing_ || !has_read_)) forget_current();
   if (!read_ts_) return;
   now_since_ = std::exchange(read_ts_, {});
   moving_ = !reads_.empty();
   if (moving_) want_timestamp();
+}
+
+void Coordinator::read_current(Timestamp known) {
+  if (known && !has_read_ && !read_ts_ && !id_.id && !latest_read_ && !timestamp_wanted_) current_.emplace(known);
+}
+
+void Coordinator::forget_current() {
+  if (current_) choosing_ = false, chooser_ = 0;
+  current_.reset();
 }
 
 /// Reads change nothing that a repetition could double: they are repeated until someone answers.
@@ -275,6 +353,11 @@ void Coordinator::read_answered(ReadId id, RangeReply&& reply) {
   const auto read = reads_.find(id);
   if (read == reads_.end()) return;
   read->second.obstacle.reset();
+  const Guess guess = read->second.guess;
+  if (!std::holds_alternative<proto::ReadReply>(reply)) {  // PF2
+    if (guess != Guess::no) return finish_read(id, proto::ReadReply{});
+    if (DDB_KEEPS("PF2")) discard_prefetched();
+  }
   if (const auto* locked = std::get_if<proto::Locked>(&reply)) {
     read->second.obstacle.emplace(*locked);
     return recovery_.clear_away(*locked, [this, id] {
@@ -282,6 +365,11 @@ void Coordinator::read_answered(ReadId id, RangeReply&& reply) {
     });
   }
   if (const auto* way = std::get_if<proto::GiveWay>(&reply)) return must_wait(id, *way);
+  if (read->second.request.wants_current && is_unconfirmed(reply)) {
+    read->second.call = 0;
+    if (!moving_) current_ ? end_reuse() : send_read(id);
+    return;
+  }
   if (auto* error = std::get_if<Error>(&reply)) return finish_read(id, std::unexpected(std::move(*error)));
   auto* done = std::get_if<proto::ReadReply>(&reply);
   const proto::ReadRequest& asked = read->second.request;
@@ -290,7 +378,13 @@ void Coordinator::read_answered(ReadId id, RangeReply&& reply) {
   begun_ = true;
   if (cache() != nullptr && !done->from_cache) cache()->learn(read->second.key, asked, *done);
   if (choosing_) return choose(id, std::move(*done));
-  if (read->second.lock != env::LockMode::none) {
+  if (!done->busy.empty() && std::exchange(read->second.waits_later, false)) {  // PF2
+    discard_prefetched();
+    read->second.request.waits = true;
+    read->second.call = 0;
+    return moving_ ? void() : send_read(id);
+  }
+  if (read->second.lock != env::LockMode::none && guess == Guess::no) {
     circle_.end();
     note_locked(std::span{asked.keys}.first(asked.keys.size() - done->busy.size()));
   }
@@ -305,6 +399,8 @@ void Coordinator::read_answered(ReadId id, RangeReply&& reply) {
   }
   if (!read_ts_) now_since_ = done->read_ts;
   const bool moves = read_ts_ && done->read_ts > read_ts_;
+  if (moves && guess == Guess::fixed) return finish_read(id, proto::ReadReply{});
+  if (moves && guess == Guess::no && DDB_KEEPS("PF1")) discard_prefetched();
   if (moves && read->second.lock != env::LockMode::none) contended_ = read->second.key;
   moves ? move_reads(id, std::move(*done)) : take_read(id, std::move(*done));
 }
@@ -320,12 +416,18 @@ void Coordinator::leave_choice(ReadId id) {
 void Coordinator::choose(ReadId id, proto::ReadReply reply) {
   choosing_ = false;
   read_ts_ = std::max(read_ts_, reply.read_ts);
+  if (reply.is_fresh) current_.reset();
   take_read(id, std::move(reply));
   send_waiting_reads();
 }
 
 void Coordinator::take_read(ReadId id, proto::ReadReply&& reply) {
   const Read& read = reads_.at(id);
+  if (current_) current_->note(read.request, reply);
+  if (read.guess != Guess::no) {
+    prefetched_.note_reply(read.request, std::move(reply), read_ts_);
+    return finish_read(id, proto::ReadReply{});
+  }
   note_spans(read, reply);
   note_proofs(read, reply);
   if (reply.index && reply.rest) indexes_.add(*reply.rest, read.request.read_ts, *reply.index);
@@ -336,7 +438,8 @@ void Coordinator::take_read(ReadId id, proto::ReadReply&& reply) {
 void Coordinator::move_reads(ReadId id, proto::ReadReply reply) {
   moving_ = true;
   const Timestamp at = reply.read_ts;
-  const bool validated = reply.validated && reads_.at(id).request.earlier == few_keys_read();  // K16: another read may have come between
+  const proto::ReadRequest& asked = reads_.at(id).request;
+  const bool validated = reply.validated && std::pair{asked.earlier, asked.earlier_cells} == few_keys_read();  // K16: another read may have come between
   const auto passed = [this, id, at, statement = statement_, reply = std::move(reply)] {
     if (statement != statement_) return;
     moving_ = false;
@@ -356,15 +459,19 @@ void Coordinator::move_reads(ReadId id, proto::ReadReply reply) {
 }
 
 /// K16: all that was read, if that is a few single keys; else none.
-std::vector<Bytes> Coordinator::few_keys_read() {
+std::pair<std::vector<Bytes>, std::vector<env::Cells>> Coordinator::few_keys_read() {
+  if (!spans_.has_at_most(earlier_keys_max)) return {};
   std::vector<Bytes> keys;
-  if (!spans_.has_at_most(earlier_keys_max)) return keys;
+  std::vector<env::Cells> cells;
   keys.reserve(spans_.spans().size());
   for (const env::KeySpan& span : spans_.spans()) {
     if (!env::is_point(span) || span.start.size() > earlier_key_bytes_max) return {};
     keys.push_back(span.start);
+    if (span.cells == env::all_cells) continue;
+    cells.resize(keys.size(), env::all_cells);
+    cells.back() = span.cells;
   }
-  return keys;
+  return {std::move(keys), std::move(cells)};
 }
 
 /// K2: every span.
@@ -376,7 +483,7 @@ void Coordinator::validate_reads(Timestamp since, Timestamp at, std::function<vo
 void Coordinator::validate(Timestamp since, Timestamp at, std::vector<env::KeySpan> spans, std::function<void()> passed,
                            std::function<void(Error)> failed) {
   if (!DDB_KEEPS("K2")) return passed();
-  txn::validate(calls_, ranges_, {{id_.id, at}, since, at, std::move(spans), steps_, {}, cache()},
+  txn::validate(calls_, ranges_, {{id_.id, at}, since, at, std::move(spans), steps_, cache()},
                 {.passed = std::move(passed), .failed = std::move(failed),
                  .met = [this](const proto::Locked& locked, std::function<void()> again) { recovery_.clear_away(locked, std::move(again)); }});
 }
@@ -386,6 +493,8 @@ void Coordinator::next_statement(bool again) {
   DDB_ASSERT(reads_.empty());
   snapshot_ = env::Snapshot::fresh;
   if (isolation_ != env::Isolation::read_committed || !has_read_ || read_ts_given_) return;
+  if (again) discard_prefetched();
+  forget_current();
   ++statement_;  // a failed statement may leave a validation or a request for a timestamp behind
   moving_ = false;
   is_timestamp_stale_ = timestamp_wanted_;
@@ -402,7 +511,7 @@ void Coordinator::next_statement(bool again) {
 }
 
 void Coordinator::choose_snapshot(env::Snapshot source) {
-  if (source == env::Snapshot::fresh) return reuses_snapshot() ? end_reuse() : void();
+  if (source == env::Snapshot::fresh) return reuses_snapshot() || current_ ? end_reuse() : void();
   const bool has_earlier = isolation_ == env::Isolation::read_committed && latest_read_ && id_.id && !read_ts_given_;
   if (has_earlier && !has_read_ && !timestamp_wanted_) snapshot_ = source;
 }
@@ -428,14 +537,16 @@ void Coordinator::keep(std::span<const Bytes> keys, bool alone) {
 void Coordinator::read_anew() {
   DDB_ASSERT(phase_ == Phase::open);
   DDB_ASSERT(reads_.empty());
+  discard_prefetched();
   if (isolation_ == env::Isolation::read_committed) return next_statement(false);
+  forget_current();
   if (read_ts_ && !read_ts_given_) now_since_ = std::exchange(read_ts_, {});
 }
 
 /// The commit validates the span. `since` only counts at read committed, where rest_on_statements() has to follow.
 void Coordinator::depend_on(env::KeySpan span, Timestamp since) {
   isolation_ == env::Isolation::read_committed ? statements_.add(std::move(span), since) : validated_.add(std::move(span));
-  commits_there_ = nullptr;
+  commit_spans_.clear();
 }
 
 /// P13: what is to be unchanged is looked at since the oldest of it was read. Something may have changed before it was read itself:
@@ -501,15 +612,19 @@ void Coordinator::note_spans(const Read& read, const proto::ReadReply& reply) {
     if (reply.rows.size() >= options_.step_rows) steps_.add(reply.rows.back().key);
     return;
   }
+  const env::Cells selected = selected_cells(request.select);
+  const env::Cells of_keys = read.lock != env::LockMode::none ? env::all_cells : request.select.empty() ? read.cells : selected;
   for (size_t i = 0; i < request.keys.size(); ++i) {
     if (i + reply.busy.size() >= request.keys.size()) break;  // the busy ones are the last, and are read once they are locked
     const bool referred = read.lock == env::LockMode::key_share && request.absent_lock == env::LockMode::none && reply.values[i];
-    if (!referred || !checks_.add_existing(request.keys[i], next_step())) note_span(span_of(request.keys[i]), read.validated);
+    if (!referred || !checks_.add_existing(request.keys[i], next_step()))
+      note_span(env::with_cells(span_of(request.keys[i]), of_keys), read.validated);
   }
   if (!request.scan) return;
   if (is_long(request, reply)) steps_.add(request.reverse ? reply.rest->end : reply.rest->start);
   for (const Bytes& cut : reply.cuts) steps_.add(cut);
   env::KeySpan span = *request.scan;
+  span.cells = selected;
   if (reply.rest && request.reverse) span.start = reply.rest->end;
   if (reply.rest && !request.reverse) span.end = reply.rest->start;
   if (span.end.empty() || span.start < span.end) note_span(std::move(span), read.validated);
@@ -529,16 +644,12 @@ void Coordinator::note_span(env::KeySpan span, bool validated) {
 const std::vector<env::KeySpan>& Coordinator::commit_spans() {
   SpanSet& strict = isolation_ == env::Isolation::serializable ? spans_ : validated_;
   if (checks_.existing().empty()) return strict.spans();
-  if (commits_there_ != nullptr) return commit_spans_;
-  auto there = std::make_shared<std::set<Bytes>>();
+  if (!commit_spans_.empty()) return commit_spans_;
   commit_spans_ = strict.spans();
   for (const Bytes& key : checks_.existing()) {
-    if (strict.covers(key)) continue;
-    there->insert(key);
-    commit_spans_.push_back(span_of(key));
+    if (!strict.covers(key)) commit_spans_.push_back(env::with_cells(span_of(key), env::only_existence));
   }
   std::ranges::sort(commit_spans_, {}, &env::KeySpan::start);
-  commits_there_ = std::move(there);
   return commit_spans_;
 }
 
@@ -548,6 +659,7 @@ void Coordinator::commit(std::vector<env::Write> writes) {
   if (now_since_) read_ts_ = *std::exchange(now_since_, {});  // what else has changed since then, P3 tells
   latest_read_ = std::max(latest_read_, read_ts_);
   DDB_ASSERT(spilled_ == nullptr || !writes.empty());
+  discard_prefetched();
   makes_room_ = spilled_ != nullptr ? spilled_->makes_room : makes_room(writes);
   if (isolation_ == env::Isolation::read_committed) {
     next_statement(false);
@@ -592,7 +704,7 @@ void Coordinator::start_attempt(Timestamp c0) {
   phase_ = Phase::committing;
   in_doubt_ = false;
   unproven_.reset();
-  Validation reads{id_, read_ts, c0, commit_spans(), {}, commits_there_, cache()};
+  Validation reads{id_, read_ts, c0, commit_spans(), {}, cache()};
   several_ranges_ = !in_one_range(reads.spans);
   Timestamp latest = latest_;
   if (several_ranges_) {
@@ -603,8 +715,9 @@ void Coordinator::start_attempt(Timestamp c0) {
     if ((!latest || leased < latest) && DDB_KEEPS("E6.latest")) latest = leased;  // the leader may choose a C above C0
   }
   if (!several_ranges_ && fits_one_request()) {
-    auto there = existence_reads_in(commits_there_, reads.spans);
-    auto proofs = proofs_in(proofs_.list(), *writes_, reads.spans);
+    auto there = existence_reads_in(reads.spans);
+    const bool has_later_reads = options_.proves_locks && latest_read_ > read_ts;  // P23
+    auto proofs = proofs_in(has_later_reads ? with_read_times(proofs_.list(), *writes_, statements_, read_ts) : proofs_.list(), *writes_, reads.spans);
     request_ = std::make_shared<RangeRequestBody>(
         proto::CommitRequest{.attempt = id_, .read_ts = c0_is_spare_ ? proto::never_read : read_ts, .writes = taken_from(writes_),
                              .read_spans = std::move(reads.spans), .latest = latest, .there = std::move(there),
@@ -656,12 +769,14 @@ bool Coordinator::fits_one_request() const {
 
 /// P2: above a set number of keys there is no STAGING, nor where validation takes its time.
 std::shared_ptr<Attempt> Coordinator::make_attempt(Timestamp read_ts) {
-  AttemptPlan plan{id_, read_ts, writes_, commit_spans(), steps_, commits_there_, makes_room_, cache(), spilled_, proofs_.list()};
+  AttemptPlan plan{id_, read_ts, writes_, commit_spans(), steps_, makes_room_, cache(), spilled_, proofs_.list()};
+  plan.sends_riders = options_.sends_riders;
   add_write_steps(plan.steps);
   Attempt::Events events{.committed = [this](Timestamp ts) { finish(ts); },
                          .failed = [this](Error error) { commit_refused(std::move(error)); },
                          .want_timestamp = [this] { want_timestamp(); }};
   if (writes_->size() <= options_.staging_keys_max && fits_one_request()) {
+    if (options_.proves_locks && latest_read_ > read_ts) plan.proofs = with_read_times(plan.proofs, *writes_, statements_, read_ts);
     return std::make_shared<StagedAttempt>(calls_, recovery_, ranges_, std::move(plan), std::move(events));
   }
   return std::make_shared<LargeAttempt>(calls_, recovery_, ranges_, std::move(plan), options_.pieces, std::move(events));

@@ -1,6 +1,6 @@
 // The coordinator of one transaction: which requests to send, and what their answers mean.
 //
-// The rules are in README.md. Kept here: P1, P8 (one range), P11, P12 to P14, P16, K2; attempt.hpp and its two kinds have P2 to P7 and K1,
+// The rules are in README.md. Kept here: P1, P8 (one range), P11, P12 to P14, P16, P20, K2; attempt.hpp and its two kinds have P2 to P7 and K1,
 // recovery.hpp V1 to V3, calls.hpp of V5 the sender's half, and
 // coordinator_locks.cpp K5 to K11, K21 and K23. Deterministic: no clock, no randomness, no I/O; the client and the simulator run it
 // unchanged.
@@ -27,8 +27,10 @@
 #include "base/result.hpp"
 #include "proto/range.hpp"
 #include "txn/attempt.hpp"
+#include "txn/current_reads.hpp"
 #include "txn/deadlock_probe.hpp"
 #include "txn/locked_rows.hpp"
+#include "txn/prefetched_rows.hpp"
 #include "txn/read_indexes.hpp"
 #include "txn/span_set.hpp"
 #include "txn/statements.hpp"
@@ -71,6 +73,7 @@ struct Options {
   ReadCache* cache = nullptr;  // E6; must outlive the transaction. Not used with a given read_ts
   bool leases_locks = false;   // K10: its row locks outlast their connection
   bool proves_locks = true;    // K21; false: as earlier releases, for the simulator
+  bool sends_riders = false;   // P18: clearing up takes its time, so this is for processes that go on running
 };
 
 /// Others have locked the key.
@@ -101,6 +104,17 @@ class Coordinator {
   /// waited for if `waits`; else the reply names the first that others have locked, and all after it. try_again: too many wait for it; deadlock.
   uint64_t lock(std::vector<Bytes> keys, env::Lock mode, bool waits);
   uint64_t read_for_update(Bytes key) { return lock({std::move(key)}, env::LockMode::no_key_update, true); }
+  /// PF1 to PF3: reads keys of one range for later reads, with the lock that lock_to_prefetch() has named. Its reply says nothing.
+  /// `may_move`: nothing depends on read_ts yet.
+  uint64_t prefetch(std::vector<Bytes> keys, env::Lock mode, bool may_move);
+  /// Nullopt: the key is not to be prefetched.
+  std::optional<env::Lock> lock_to_prefetch(const env::KeyGuess& guess) const;
+  const PrefetchedRows& prefetched() const { return prefetched_; }
+  /// As env::KvTxn. Discarding also ends the guesses that are under way.
+  bool has_prefetched() const { return prefetched_.has_rows_at(has_read_ ? read_ts_ : latest_read_); }
+  void discard_prefetched();
+  /// The transaction has begun a read; at read committed, its statement.
+  bool has_read() const { return has_read_; }
   /// K10: says that it lives, where it has locks. To be called every few seconds while it has.
   void keep_locks();
   bool has_locks() const { return !locked_.empty(); }
@@ -117,10 +131,14 @@ class Coordinator {
   /// P12: as env::KvTxn::validate_reads().
   void validate_reads(bool on) { validates_ = on; }
   bool validates_reads() const { return validates_; }
+  /// CV1: as env::KvTxn, for the keys of read().
+  void read_cells(env::Cells cells) { cells_ = cells; }
   /// P13: as env::KvTxn. No read may be under way.
   void next_statement(bool again);
   /// P16: as env::KvTxn. No read may be under way.
   void choose_snapshot(env::Snapshot source);
+  /// P20: before the first read of a lone query. `known`: any timestamp that the oracle has given. choose_snapshot(fresh) ends it.
+  void read_current(Timestamp known);
   bool reuses_snapshot() const { return snapshot_ == env::Snapshot::reused; }
   void keep(std::span<const Bytes> keys, bool alone);
   /// Nobody wants its answer any more. An id that was answered: nothing.
@@ -163,7 +181,7 @@ class Coordinator {
   /// RC6: the next timestamp has to be above this. The oracle's is anyway, unless regional clocks are on.
   Timestamp highest_used() const;
   /// What was written since then matters to it; zero: not known yet.
-  Timestamp oldest_ts() const { return isolation_ == env::Isolation::read_committed ? id_.id : read_ts_; }
+  Timestamp oldest_ts() const;
   const Bytes& anchor() const { return writes_->front().key; }  // after a commit() that writes
   uint32_t restarts() const { return restarts_; }
   bool over_several_ranges() const { return several_ranges_; }  // the last attempt was
@@ -187,6 +205,9 @@ class Coordinator {
     Error as_error() const;
   };
 
+  /// Whether a read is a prefetch, and whether that may move read_ts.
+  enum class Guess : uint8_t { no, fixed, movable };
+
   struct Read {
     Bytes key;
     proto::ReadRequest request;
@@ -195,6 +216,9 @@ class Coordinator {
     Calls::CallId call = 0;  // zero: waits for read_ts
     std::optional<Obstacle> obstacle{};  // that its last answer named
     bool speculative = false;            // R7
+    Guess guess = Guess::no;
+    bool waits_later = false;            // PF2: it asks without waiting first
+    env::Cells cells = env::all_cells;   // of its keys, unless it locks them or has a selection (CV1)
   };
   using ReadId = uint64_t;
 
@@ -203,16 +227,18 @@ class Coordinator {
   // Reads.
   void choose(ReadId id, proto::ReadReply reply);
   void leave_choice(ReadId id);
-  ReadId add_read(Bytes key, proto::ReadRequest&& request, env::LockMode lock);
+  ReadId add_read(Bytes key, proto::ReadRequest&& request, env::LockMode lock, Guess guess = Guess::no);
+  bool answers_from_prefetched(ReadId id, Read& read);
   proto::Errand errand() const { return begun_ || restarts_ > 0 ? proto::Errand::goes_on : proto::Errand::begins; }
   void send_read(ReadId id);
   void send_waiting_reads();
   bool leader_can_confirm(const Read& read) const;
   void end_reuse();
+  void forget_current();
   void read_answered(ReadId id, proto::RangeReply&& reply);
   void take_read(ReadId id, proto::ReadReply&& reply);
   void move_reads(ReadId id, proto::ReadReply reply);
-  std::vector<Bytes> few_keys_read();
+  std::pair<std::vector<Bytes>, std::vector<env::Cells>> few_keys_read();
   void finish_read(ReadId id, Result<proto::ReadReply>&& reply);
   void note_spans(const Read& read, const proto::ReadReply& reply);
   bool is_long(const proto::ReadRequest& request, const proto::ReadReply& reply) const;
@@ -220,6 +246,7 @@ class Coordinator {
   const std::vector<env::KeySpan>& commit_spans();
 
   // Row locks.
+  ReadId add_lock(std::vector<Bytes> keys, env::Lock mode, bool waits, Guess guess);
   void note_locked(std::span<const Bytes> keys);
   uint32_t next_step() { return step_ < UINT32_MAX ? ++step_ : step_; }  // beyond that, nothing can be undone
   void note_proofs(const Read& read, const proto::ReadReply& reply);
@@ -281,6 +308,7 @@ class Coordinator {
   ReadId last_read_ = 0;
   std::map<ReadId, Read> reads_;
   std::vector<std::pair<ReadId, proto::ReadReply>> cache_hits_;  // answered by the next take()
+  PrefetchedRows prefetched_;
   ReadIndexes indexes_;
   const env::Isolation isolation_;
   SpanSet spans_;
@@ -292,15 +320,17 @@ class Coordinator {
   Timestamp latest_read_;    // of these
   uint32_t statement_ = 0;   // counts them
   env::Snapshot snapshot_ = env::Snapshot::fresh;  // of the present one
+  std::optional<CurrentReads> current_;            // P20, until it has an ordinary timestamp
   bool has_read_ = false;
   bool begun_ = false;       // there is an answer already: to refuse what follows would waste that (U11)
   std::optional<Timestamp> now_since_;  // since when, at least, holds what was read as of now; nullopt: nothing was, or read_ts is known
   bool moving_ = false;              // what was read is being validated at the timestamp of a read for an update (K2)
-  ExistenceReads commits_there_;              // the existence reads that the commit names
-  std::vector<env::KeySpan> commit_spans_;  // with these
+  env::Cells cells_ = env::all_cells;       // see read_cells()
+  std::vector<env::KeySpan> commit_spans_;  // with the rows that only have to exist; empty: not known yet
 
   LockedRows locked_;                // of many not all, but some of each range
   std::set<Bytes> keeping_;          // ranges that have yet to answer keep_locks()
+  bool has_taken_locks_ = false;     // from the transaction that it repeats
   DeadlockProbe circle_;
   uint32_t step_ = 0;                // as env::LockMark's
   LockProofs proofs_{options_.read_spans_max};

@@ -40,20 +40,24 @@ Error busy(const Bytes& key) {
   return {Code::busy, "key " + to_hex(key) + " is locked by another transaction", "run the statement again later", key};
 }
 
+uint64_t Coordinator::lock(std::vector<Bytes> keys, env::Lock mode, bool waits) {
+  return add_lock(std::move(keys), mode, waits, Guess::no);
+}
+
 /// A given read_ts cannot move. Where every replica tells the present hardly anybody writes: a lock would be a far trip more, to spare others
 /// a conflict that does not come (E1).
-uint64_t Coordinator::lock(std::vector<Bytes> keys, env::Lock mode, bool waits) {
+Coordinator::ReadId Coordinator::add_lock(std::vector<Bytes> keys, env::Lock mode, bool waits, Guess guess) {
   DDB_ASSERT(!keys.empty());
   const Bytes key = keys.front();
-  const bool locks = !read_ts_given_ && !ranges_.reads_near(key);
+  const bool locks = mode.mode != env::LockMode::none && !read_ts_given_ && !ranges_.reads_near(key);
   proto::ReadRequest request;
   request.keys = std::move(keys);
   request.waits = waits;
   // Above read committed, a row that appears where FOR UPDATE has found none would end the transaction.
   const bool guards_gap = mode.mode == env::LockMode::update && isolation_ != env::Isolation::read_committed;
   if (locks) request.absent_lock = guards_gap ? env::LockMode::update : mode.absent;
-  if (locks) circle_.begin();
-  return add_read(key, std::move(request), locks ? mode.mode : env::LockMode::none);
+  if (locks && guess == Guess::no) circle_.begin();
+  return add_read(key, std::move(request), locks ? mode.mode : env::LockMode::none, guess);
 }
 
 void Coordinator::note_locked(std::span<const Bytes> keys) {
@@ -169,6 +173,7 @@ void Coordinator::give_back(std::set<Bytes> keys, bool all, uint32_t number) {
 
 /// K7. A commit has said so itself in the ranges that it has written in.
 void Coordinator::leave(bool committed) {
+  discard_prefetched();
   circle_.end();
   if (locked_.empty() || !DDB_KEEPS("K7")) return;
   std::set<Bytes> keys = locked_.take_after(0);
@@ -181,6 +186,7 @@ void Coordinator::leave(bool committed) {
 
 void Coordinator::unlock_since(env::LockMark mark) {
   DDB_ASSERT(phase_ == Phase::open);
+  discard_prefetched();
   statements_.forget_after(mark.step);
   proofs_.forget_after(mark.step);
   if (mark.undoes_reads && isolation_ != env::Isolation::serializable) checks_.forget_after(mark.step);
@@ -189,6 +195,7 @@ void Coordinator::unlock_since(env::LockMark mark) {
 
 env::HeldLocks Coordinator::pass_locks() {
   if (phase_ != Phase::open || locked_.empty()) return {};
+  discard_prefetched();
   const std::set<Bytes> keys = locked_.take_after(0);
   return {.id = id_.id, .keys = {keys.begin(), keys.end()}, .requests = lock_requests_};
 }
@@ -196,6 +203,7 @@ env::HeldLocks Coordinator::pass_locks() {
 void Coordinator::take_locks(const env::HeldLocks& locks) {
   DDB_ASSERT(!has_read_);
   id_.id = latest_read_ = locks.id;  // P2
+  has_taken_locks_ = true;
   lock_requests_ = locks.requests;
   circle_ = DeadlockProbe{locks.requests};
   note_locked(locks.keys);

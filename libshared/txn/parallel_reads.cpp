@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <set>
+#include <tuple>
 #include <utility>
 
 #include "base/rule.hpp"
@@ -157,7 +159,56 @@ struct GroupRead {
   }
 };
 
+/// PF3: each key once, with its first lock and at the place of that.
+std::vector<env::KeyGuess> distinct_guesses(const std::vector<env::KeyGuess>& guesses) {
+  std::vector<env::KeyGuess> distinct;
+  std::set<BytesView> seen;
+  for (const bool locks : {true, false}) {
+    for (const env::KeyGuess& guess : guesses)
+      if ((guess.lock.mode != env::LockMode::none) == locks && seen.insert(guess.key).second) distinct.push_back(guess);
+  }
+  return distinct;
+}
+
+class GuessedRead : public std::enable_shared_from_this<GuessedRead> {
+ public:
+  GuessedRead(ReadRunner runner, std::vector<env::KeyGuess> guesses, std::function<void()> done)
+      : runner_{std::move(runner)}, guesses_{std::move(guesses)}, done_{std::move(done)} {}
+
+  /// If one part moves read_ts, a second round reads the others again.
+  void send(bool may_move) {
+    Coordinator& coordinator = runner_.coordinator;
+    std::map<std::tuple<env::LockMode, env::LockMode, Bytes>, std::vector<Bytes>> parts;  // by lock and range
+    for (const env::KeyGuess& guess : guesses_) {
+      if (const auto lock = coordinator.lock_to_prefetch(guess))
+        parts[{lock->mode, lock->absent, runner_.ranges.range_of(guess.key).start}].push_back(guess.key);
+    }
+    pending_ = parts.size();
+    if (parts.empty()) return done_();
+    for (auto& [part, keys] : parts) {
+      const Bytes key = keys.front();
+      const uint64_t id = coordinator.prefetch(std::move(keys), {std::get<0>(part), std::get<1>(part)}, may_move);
+      runner_.await(id, key, [this, self = shared_from_this(), may_move](const Result<proto::ReadReply>&) {
+        if (--pending_ == 0) may_move&& runner_.coordinator.has_prefetched() ? send(false) : done_();
+      });
+    }
+  }
+
+ private:
+  const ReadRunner runner_;
+  const std::vector<env::KeyGuess> guesses_;
+  const std::function<void()> done_;
+  size_t pending_ = 0;
+};
+
 }  // namespace
+
+void prefetch(ReadRunner runner, const std::vector<env::KeyGuess>& guesses, std::function<void()> done) {
+  if (runner.coordinator.prefetched().is_full()) runner.coordinator.discard_prefetched();
+  if (DDB_KEEPS("PF4")) runner.coordinator.choose_snapshot(env::Snapshot::fresh);  // ends a reuse, but no sharing
+  const bool may_move = !runner.coordinator.has_read();
+  std::make_shared<GuessedRead>(std::move(runner), distinct_guesses(guesses), std::move(done))->send(may_move);
+}
 
 void read_batch(ReadRunner runner, const env::BatchRequest& request, std::function<void(Result<env::BatchPage>)> done) {
   std::make_shared<BatchRead>(std::move(runner), request, std::move(done))->start();

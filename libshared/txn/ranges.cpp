@@ -23,7 +23,7 @@ class Cutter {
     for (;;) {
       Part& part = part_of(span.start);
       if (!ends_before(part.range.end, span.end)) return part.read_spans.push_back(std::move(span));
-      part.read_spans.push_back({span.start, part.range.end, span.member});
+      part.read_spans.push_back({span.start, part.range.end, span.member, span.cells});
       span.start = part.range.end;
     }
   }

@@ -71,10 +71,12 @@ void Recovery::ask_locks(const CasePtr& it, const std::vector<Bytes>& keys) {
   struct Tally {
     bool all = true;
     bool outdated = false;  // a range was split meanwhile
+    bool refused = false;   // a range has not said, so the client may have been told of a commit
   };
   const auto tally = std::make_shared<Tally>();
   const auto latch = std::make_shared<Countdown>(groups.size(), [this, it, keys, tally](bool) {
     if (tally->outdated) return ask_locks(it, keys);
+    if (tally->all && tally->refused) return close(it);
     decide(it, keys, tally->all || !DDB_KEEPS("V3.all"));
   });
   for (auto& group : groups) {
@@ -82,7 +84,8 @@ void Recovery::ask_locks(const CasePtr& it, const std::vector<Bytes>& keys) {
     calls_.call(first, proto::QueryLocksRequest{it->locked.attempt, std::move(group)}, [tally, latch](Answer answer) {
       const auto* found = std::get_if<proto::QueryLocksReply>(&answer.reply);
       tally->outdated = tally->outdated || is_wrong_range(answer.reply);
-      tally->all = tally->all && found != nullptr && found->all;
+      tally->refused = tally->refused || found == nullptr;
+      tally->all = tally->all && (found == nullptr || found->all);
       latch->count_down();
     });
   }

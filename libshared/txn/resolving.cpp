@@ -15,7 +15,7 @@ void resolve_group(Calls& calls, const Ranges& ranges, const proto::ResolveReque
   calls.call(request.keys.front(), request, [&calls, &ranges, request, groups](Answer answer) {
     // The range has been split: its parts, then. Any other refusal would be the same again: whoever meets the locks tries.
     if (!is_wrong_range(answer.reply)) return groups->count_down(std::holds_alternative<proto::Done>(answer.reply));
-    resolve(calls, ranges, request.attempt, request.commit_ts, request.keys, [groups](bool all) { groups->count_down(all); });
+    resolve(calls, ranges, request, [groups](bool all) { groups->count_down(all); });
   });
 }
 
@@ -123,10 +123,17 @@ class LockFinder : public std::enable_shared_from_this<LockFinder> {
 
 void resolve(Calls& calls, const Ranges& ranges, const proto::Attempt& attempt, std::optional<Timestamp> commit_ts,
              const std::vector<Bytes>& keys, Resolved done) {
-  auto groups = cut(ranges, keys);
+  resolve(calls, ranges, proto::ResolveRequest{attempt, commit_ts, keys}, std::move(done));
+}
+
+void resolve(Calls& calls, const Ranges& ranges, proto::ResolveRequest request, Resolved done) {
+  auto groups = cut(ranges, request.keys);
   if (groups.empty()) return done(true);
   const auto latch = std::make_shared<Countdown>(groups.size(), std::move(done));
-  for (auto& group : groups) resolve_group(calls, ranges, {attempt, commit_ts, std::move(group)}, latch);
+  for (auto& group : groups) {
+    request.keys = std::move(group);
+    resolve_group(calls, ranges, request, latch);
+  }
 }
 
 void resolve(Calls& calls, const proto::Attempt& attempt, std::optional<Timestamp> commit_ts, Pieces pieces, Resolved done) {

@@ -31,6 +31,9 @@ using Resolved = std::function<void(bool all)>;
 void resolve(Calls& calls, const Ranges& ranges, const proto::Attempt& attempt, std::optional<Timestamp> commit_ts,
              const std::vector<Bytes>& keys, Resolved done);
 
+/// The same with all fields of `request`, whose keys may be of any ranges.
+void resolve(Calls& calls, const Ranges& ranges, proto::ResolveRequest request, Resolved done);
+
 /// The same of a large transaction's writes, piece by piece.
 void resolve(Calls& calls, const proto::Attempt& attempt, std::optional<Timestamp> commit_ts, Pieces pieces, Resolved done);
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "base/rule.hpp"
 #include "codec/group_key.hpp"
 
 namespace ddb::txn {
@@ -47,13 +48,20 @@ const std::vector<env::KeySpan>& SpanSet::spans() {
 }
 
 void SpanSet::normalize() {
-  if (normal_) return;
-  const auto precedes = [](const env::KeySpan& a, const env::KeySpan& b) { return a.member != b.member ? a.member < b.member : a.start < b.start; };
+  if (!normal_) merge(false);
+}
+
+/// Joins the spans that touch. Unless `mixes_cells`, only those with the same cells: one row that is read whole must not widen a scan.
+void SpanSet::merge(bool mixes_cells) {
+  const bool by_cells = !mixes_cells && DDB_KEEPS("CV1.apart");
+  const auto kind = [&](const env::KeySpan& span) { return std::pair{span.member, by_cells ? span.cells : env::all_cells}; };
+  const auto precedes = [&](const env::KeySpan& a, const env::KeySpan& b) { return kind(a) != kind(b) ? kind(a) < kind(b) : a.start < b.start; };
   if (!std::ranges::is_sorted(spans_, precedes)) std::ranges::sort(spans_, precedes);
   size_t kept = 0;
   for (auto& span : spans_) {
-    if (kept > 0 && spans_[kept - 1].member == span.member && reaches(spans_[kept - 1], span.start)) {
+    if (kept > 0 && kind(spans_[kept - 1]) == kind(span) && reaches(spans_[kept - 1], span.start)) {
       extend(spans_[kept - 1], span.end);
+      if (mixes_cells) spans_[kept - 1].cells |= span.cells;
     } else if (env::KeySpan& place = spans_[kept++]; &place != &span) {
       place = std::move(span);
     }
@@ -64,12 +72,14 @@ void SpanSet::normalize() {
 
 /// Halves their number, so that it stays rare.
 void SpanSet::join_neighbours() {
-  DDB_ASSERT(normal_);
+  merge(true);
   while (spans_.size() > std::max<size_t>(spans_max_ / 2, 1)) {
     std::vector<env::KeySpan> joined;
     for (size_t i = 0; i < spans_.size(); ++i) {
       joined.push_back(std::move(spans_[i]));
-      if (i + 1 < spans_.size() && spans_[i + 1].member == joined.back().member) joined.back().end = std::move(spans_[++i].end);
+      if (i + 1 == spans_.size() || spans_[i + 1].member != joined.back().member) continue;
+      joined.back().end = std::move(spans_[++i].end);
+      joined.back().cells |= spans_[i].cells;
     }
     spans_.swap(joined);
     if (spans_.size() == joined.size()) return;  // each member has one left

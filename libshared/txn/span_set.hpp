@@ -22,11 +22,12 @@ class SpanSet {
   /// Before those that overlap are joined: it costs nothing.
   bool has_at_most(size_t spans) const { return spans_.size() <= spans; }
   bool covers(BytesView key) const;
-  /// Sorted by member and start; those of one member are disjoint and not adjacent.
+  /// Those with the same member and cells ascend, and are disjoint and not adjacent.
   const std::vector<env::KeySpan>& spans();
 
  private:
   void normalize();
+  void merge(bool mixes_cells);
   void join_neighbours();
 
   size_t spans_max_;

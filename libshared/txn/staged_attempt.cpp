@@ -5,10 +5,14 @@
 #include <utility>
 
 #include "base/rule.hpp"
+#include "codec/group_key.hpp"
+#include "txn/read_times.hpp"
 
 namespace ddb::txn {
 
 namespace {
+
+constexpr size_t riding_keys_max = 64;  // beyond, the receipts cost more than the entries that they save
 
 std::vector<Bytes> keys_of(const std::vector<env::Write>& writes) {
   std::vector<Bytes> keys;
@@ -21,7 +25,10 @@ std::shared_ptr<const Part> share(Part part) { return std::make_shared<const Par
 
 }  // namespace
 
-void StagedAttempt::start() { place(cut(ranges_, writes(), plan_.read_spans), true); }
+void StagedAttempt::start() {
+  rides_ = plan_.sends_riders && writes().size() <= riding_keys_max;
+  place(cut(ranges_, writes(), plan_.read_spans), true);
+}
 
 bool StagedAttempt::is_anchors(const Part& part) const {
   return std::ranges::find(part.writes, anchor(), &env::Write::key) != part.writes.end();
@@ -52,7 +59,7 @@ void StagedAttempt::place(std::vector<Part> parts, bool first) {
 
 void StagedAttempt::prepare(std::shared_ptr<const Part> part) {
   proto::PrepareRequest request = prepare_request(part->writes, part->read_spans);
-  request.there = existence_reads_in(plan_.there, request.read_spans);
+  request.there = existence_reads_in(request.read_spans);
   request.minds_locks = true;
   const bool is_anchor = is_anchors(*part);
   if (is_anchor) {
@@ -70,6 +77,8 @@ void StagedAttempt::prepare_answered(const std::shared_ptr<const Part>& part, pr
   if (const auto* lock = std::get_if<proto::PrepareReply>(&reply)) {
     min_commit_ts_ = std::max(min_commit_ts_, lock->min_commit_ts);
     recorded_ = recorded_ || is_anchors(*part);
+    rides_ = rides_ && lock->takes_riders;
+    is_contended_ = is_contended_ || lock->is_contended;
     if (--unprepared_ == 0) all_prepared();
     return;
   }
@@ -93,7 +102,32 @@ void StagedAttempt::all_prepared() {
   const Timestamp c0 = plan_.attempt.c0;
   if (DDB_KEEPS("P7") && min_commit_ts_ > c0) return events_.want_timestamp();
   commit(c0);
+  if (rides_ && !is_contended_ && !has_lock_proofs(plan_.proofs))
+    calls_.relax();  // proven row locks last until the outcome is known (K7)
   decide(c0);
+  if (rides_) resolve_early();
+}
+
+/// P19.
+void StagedAttempt::resolve_early() {
+  const env::KeySpan anchors = ranges_.range_of(anchor());
+  for (const env::Write& write : writes())
+    if (!codec::contains(anchors, write.key)) receipts_.push_back(write.key);
+  awaits_both_ = true;
+  resolve(calls_, ranges_, proto::ResolveRequest{plan_.attempt, plan_.attempt.c0, receipts_, true, anchor()},
+          [this, self = shared_from_this()](bool all) {
+            has_all_receipts_ = all;
+            tidy_up(plan_.attempt.c0);
+          });
+}
+
+void StagedAttempt::tidy_up(Timestamp commit_ts) {
+  if (std::exchange(awaits_both_, false)) return;
+  if (has_all_receipts_) resolved_.insert(resolved_.end(), receipts_.begin(), receipts_.end());
+  Attempt::tidy_up(commit_ts);
+  for (const std::vector<Bytes>& keys : cut(ranges_, receipts_))
+    calls_.call(keys.front(), proto::ForgetRequest{plan_.attempt, keys.front(), {keys.begin() + 1, keys.end()}},
+                [](const Answer&) {});
 }
 
 /// The locks of the anchor's own range are resolved in the same step.
@@ -101,14 +135,15 @@ proto::DecideRequest StagedAttempt::decision(Timestamp commit_ts) const {
   const auto groups = cut(ranges_, keys_of(writes()));
   const auto local =
       std::ranges::find_if(groups, [&](const auto& group) { return std::ranges::find(group, anchor()) != group.end(); });
-  return {plan_.attempt, anchor(), commit_ts, *local, {}};
+  return {.attempt = plan_.attempt, .anchor = anchor(), .commit_ts = commit_ts, .keys = *local, .may_ride = rides_};
 }
 
 void StagedAttempt::resolve_locks(std::optional<Timestamp> commit_ts, std::function<void(bool)> done) {
   std::vector<Bytes> keys = keys_of(writes());
   std::ranges::sort(resolved_);
   std::erase_if(keys, [&](const Bytes& key) { return std::ranges::binary_search(resolved_, key); });
-  resolve(calls_, ranges_, plan_.attempt, commit_ts, keys, std::move(done));
+  resolve(calls_, ranges_, proto::ResolveRequest{plan_.attempt, commit_ts, std::move(keys), rides_ && commit_ts},
+          std::move(done));
 }
 
 }  // namespace ddb::txn

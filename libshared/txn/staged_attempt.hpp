@@ -20,9 +20,16 @@ class StagedAttempt final : public Attempt {
   void prepare(std::shared_ptr<const Part> part);
   void prepare_answered(const std::shared_ptr<const Part>& part, proto::RangeReply reply);
   void all_prepared();
+  void resolve_early();
+  void tidy_up(Timestamp commit_ts) override;
   bool is_anchors(const Part& part) const;
 
-  size_t unprepared_ = 0;  // parts that write, without their locks
+  size_t unprepared_ = 0;          // parts that write, without their locks
+  bool rides_ = false;             // P18: all ranges that have answered take riders
+  bool is_contended_ = false;      // P21: one of them has said so
+  std::vector<Bytes> receipts_;    // P19: the keys that are resolved without waiting for the record
+  bool has_all_receipts_ = false;  // these requests have succeeded
+  bool awaits_both_ = false;       // neither they nor the decision have been answered
 };
 
 }  // namespace ddb::txn

@@ -15,7 +15,7 @@ std::vector<std::vector<env::KeySpan>> Steps::cut(std::vector<env::KeySpan> span
   std::vector<std::vector<env::KeySpan>> parts(1);
   for (env::KeySpan& span : spans) {
     for (auto key = keys_.upper_bound(span.start); key != keys_.end() && (span.end.empty() || *key < span.end); ++key) {
-      parts.back().push_back({std::exchange(span.start, *key), *key, span.member});
+      parts.back().push_back({std::exchange(span.start, *key), *key, span.member, span.cells});
       parts.emplace_back();
     }
     parts.back().push_back(std::move(span));

@@ -7,6 +7,7 @@
 
 #include "base/rule.hpp"
 #include "env/span.hpp"
+#include "txn/cell_reads.hpp"
 
 namespace ddb::txn {
 
@@ -18,7 +19,7 @@ using Parts = std::shared_ptr<const std::vector<std::vector<env::KeySpan>>>;
 class Validator : public std::enable_shared_from_this<Validator> {
  public:
   Validator(Calls& calls, const Ranges& ranges, const Validation& what, ValidationEvents events)
-      : calls_{calls}, ranges_{ranges}, attempt_{what.attempt}, read_ts_{what.read_ts}, at_{what.at}, steps_{what.steps}, there_{what.there}, proofs_{what.proofs},
+      : calls_{calls}, ranges_{ranges}, attempt_{what.attempt}, read_ts_{what.read_ts}, at_{what.at}, steps_{what.steps}, proofs_{what.proofs},
         events_{std::move(events)} {}
 
   void ask(const std::vector<env::KeySpan>& spans) {
@@ -33,7 +34,7 @@ class Validator : public std::enable_shared_from_this<Validator> {
   void ask_range(const Parts& parts, size_t step) {
     const std::vector<env::KeySpan>& spans = (*parts)[step];
     const Bytes key = spans.front().start;
-    calls_.call(key, proto::ValidateRequest{attempt_, read_ts_, at_, spans, ranges_.reads_near(key), existence_reads_in(there_, spans),
+    calls_.call(key, proto::ValidateRequest{attempt_, read_ts_, at_, spans, ranges_.reads_near(key), existence_reads_in(spans),
                                            proofs_in(proofs_, {}, spans)}, [self = shared_from_this(), parts, step](Answer answer) {
       if (!self->over_) self->answered(parts, step, std::move(answer.reply));
     });
@@ -73,7 +74,6 @@ class Validator : public std::enable_shared_from_this<Validator> {
   const Timestamp read_ts_;
   const Timestamp at_;
   const Steps steps_;
-  const ExistenceReads there_;
   const ProofList proofs_;
   const ValidationEvents events_;
   size_t left_ = 0;  // ranges that have not answered all
@@ -85,10 +85,10 @@ class Validator : public std::enable_shared_from_this<Validator> {
 
 Timestamp drop_leased_spans(Validation& what, const env::KeySpan* kept) {
   if (what.cache == nullptr) return {};
-  // K2 moves read_ts without validating existence reads, so they may be as old as the transaction.
-  const Timestamp since = what.there ? std::min(what.read_ts, what.attempt.id) : what.read_ts;
   Timestamp lowest;
   std::erase_if(what.spans, [&](const env::KeySpan& span) {
+    // K2 moves read_ts without validating existence reads, so they may be as old as the transaction.
+    const Timestamp since = span.cells == env::only_existence ? std::min(what.read_ts, what.attempt.id) : what.read_ts;
     const Timestamp until = what.cache->unchanged_until(span, since);
     if (!until || (until < what.at && DDB_KEEPS("E6")) || (kept != nullptr && env::contains(*kept, span))) return false;
     lowest = lowest ? std::min(lowest, until) : until;

@@ -9,7 +9,6 @@
 #include "txn/ranges.hpp"
 #include "txn/read_cache.hpp"
 #include "txn/steps.hpp"
-#include "txn/existence_reads.hpp"
 
 namespace ddb::txn {
 
@@ -19,7 +18,6 @@ struct Validation {
   Timestamp at;
   std::vector<env::KeySpan> spans;
   Steps steps{};  // one request each
-  ExistenceReads there{};  // as AttemptPlan's
   const ReadCache* cache = nullptr;  // spans under its leases need no request (E6)
   ProofList proofs{};                // K21
 };

@@ -110,14 +110,14 @@ class Model:
 
     def _rows_at(self, steps: Sequence[int]) -> Snapshot:
         rows: Snapshot = Counter()
-        totals: Counter[int] = Counter()
+        totals: dict[int, list[Row]] = {}
         for history, step in zip(self.histories, steps):
             for row in history.rows_at(step).elements():
                 if row[0] == "total":
-                    totals[row[1]] += row[2]
+                    totals.setdefault(row[1], []).append(row[2:])
                 else:
                     rows[row] += 1
-        return rows + Counter(("total", *total) for total in totals.items())
+        return rows + Counter(("total", shop, *(sum(column) for column in zip(*parts))) for shop, parts in totals.items())
 
 
 def undo_expiry(what: str, found: Snapshot) -> Snapshot:

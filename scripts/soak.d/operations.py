@@ -117,6 +117,31 @@ def book_twice(world: World, random: Random) -> None:
     world.cluster.pg_sql("DROP TABLE IF EXISTS seats")
 
 
+def prefetch(world: World, random: Random) -> None:
+    """Messages and loops move amounts among the same rows, and guess a branch that is never taken."""
+    world.cluster.pg_sql("CREATE TABLE IF NOT EXISTS purses (id int PRIMARY KEY, n int)")
+    world.cluster.pg_sql("INSERT INTO purses SELECT i, 0 FROM generate_series(1, 20) i ON CONFLICT DO NOTHING")
+    give, take = "UPDATE purses SET n = n + 1 WHERE id =", "UPDATE purses SET n = n - 1 WHERE id = 10 +"
+    with world.cluster.session() as first, world.cluster.session() as second:
+        for _ in range(10):
+            for session in first, second:
+                keys = sorted(random.sample(range(1, 11), 2))
+                loop = f"FOREACH k IN ARRAY ARRAY{keys} LOOP {give} k; IF NOT FOUND THEN {give} k + 1; END IF; {take} k; END LOOP"
+                script = random.choice(
+                    [f"DO $$ DECLARE k int; BEGIN {loop}; END $$", "".join(f"{give} {k}; {take} {k};" for k in keys)]
+                )
+                level = random.choice(["READ COMMITTED", "SERIALIZABLE"])
+                with suppress(SqlError):
+                    session.run(f"BEGIN ISOLATION LEVEL {level}; SET LOCAL lock_timeout = '100ms'; {script}")
+            world.harness.sleep(random.uniform(0, 0.3))
+            for session in first, second:
+                with suppress(SqlError):
+                    session.run("COMMIT")
+    if wrong := world.cluster.pg_sql("SELECT id % 10, sum(n) FROM purses GROUP BY 1 HAVING sum(n) <> 0"):
+        raise Fault(f"prefetched transfers have left pairs of purses with the sums {wrong}")
+    world.cluster.pg_sql("DROP TABLE IF EXISTS purses")
+
+
 def compare_report(world: World, random: Random, pragma: str, values: tuple[str, str]) -> None:
     """The comparison is one transaction, so both forms read the same rows."""
     table = random.choice(["account", "sale", "audit", "visit"])
@@ -409,6 +434,7 @@ OPERATIONS = {
     "bulk": Operation(bulk, "load and change a table in transactions that spill, and drop it"),
     "typed-keys": Operation(typed_keys, "index intervals, and insert equal ones that have other texts, in both dialects"),
     "locks": Operation(book_twice, "let two transactions lock one seat, and book it if it is free"),
+    "prefetch": Operation(prefetch, "let two transactions change the same rows by messages and loops that prefetch"),
     "batches": Operation(batches, "run reports in batches and row by row, at one timestamp"),
     "fragments": Operation(fragments, "run a query in fragments and unsplit, at one timestamp"),
     "group": Operation(group, "move tables into a group"),

@@ -18,8 +18,8 @@ END;
 -- Often read and rarely written: the table that gateways cache.
 CREATE TABLE rate (id INT PRIMARY KEY, shop INT, percent INT) WITHOUT ROWID;
 
--- All clients add to the same rows.
-CREATE TABLE total (shop INT PRIMARY KEY, amount INT);
+-- All clients add to the same rows, and each has a column of its own there.
+CREATE TABLE total (shop INT PRIMARY KEY, own0 INT DEFAULT 0, own1 INT DEFAULT 0, own2 INT DEFAULT 0, amount INT);
 
 -- Only expiry deletes visits, so each is in exactly one of these two tables. Times are Unix seconds.
 CREATE TABLE visit (id INTEGER PRIMARY KEY, shop INT, ends INT);

@@ -37,6 +37,7 @@ def random_statement(random: Random, client: int, step: int) -> str:
     shop, amount = random.randrange(SHOPS), random.randint(-30, 30)
     visit, ends = step * CLIENTS + client, int(time.time()) + random.choice([-3600, 2, 5, 10, 86400])
     add = "ON CONFLICT (shop) DO UPDATE SET amount = total.amount + excluded.amount"
+    mine = f"own{client}"
     weighted = {
         f"INSERT INTO account (id, shop, name, balance) VALUES ({account}, {shop}, {name}, 50)": 6,
         f"UPDATE account SET balance = balance + {amount} WHERE id = {account} RETURNING balance": 12,
@@ -49,7 +50,9 @@ def random_statement(random: Random, client: int, step: int) -> str:
         f"DELETE FROM sale WHERE shop = {shop} AND account = {account}": 3,
         f"DELETE FROM audit WHERE account = {account}": 4,
         f"UPDATE rate SET percent = {step} WHERE id = {client}": 1,
-        f"INSERT INTO total (shop, amount) VALUES ({shop}, {amount}) {add}": 4,
+        f"INSERT INTO total (shop, {mine}, amount) VALUES ({shop}, 1, {amount}) {add}, {mine} = total.{mine} + 1": 6,
+        f"SELECT {mine} FROM total WHERE shop = {shop} AND {mine} > 0": 3,
+        f"SELECT shop, {mine} FROM total WHERE {mine} > 0": 2,
         f"INSERT INTO visit (id, shop, ends) VALUES ({visit}, {shop}, {ends})": 4,
         f"SELECT percent FROM rate WHERE id = {client}": 8,
         f"SELECT id, balance FROM account WHERE name = {name}": 3,

@@ -16,7 +16,7 @@ log_port() { # LOG
 start_ddb() {
 	eval "programs_$1=\$2"
 	[ -z "$replicated" ] || {
-		start_cluster "$1" "$2"
+		"start_${delay:+delayed_}cluster" "$1" "$2"
 		return
 	}
 	"$2/ddb-route" --data "$work/$1" --pg 127.0.0.1:0 --log "$work/$1.log" </dev/null >&2 &
@@ -40,6 +40,39 @@ start_cluster() {
 	)
 }
 
+next_port() {
+	port=$((port + 1))
+	while grep -qi "$(printf ':%04X ' "$port")" /proc/net/tcp; do port=$((port + 1)); done
+}
+
+start_relay() { # FROM-PORT TO-PORT
+	python3 -B "$here/nodes/relay.py" "$delay" "$1" "$2" 2>/dev/null &
+	pids="$pids $!"
+	await /proc/net/tcp "$(printf ':%04X 00000000:0000 0A' "$1")"
+}
+
+# serve_delayed PORT PROGRAM OPTION...: others reach the server by a relay on that port.
+serve_delayed() {
+	advertised=$1 program=$2
+	shift 2
+	next_port
+	start_relay "$advertised" "$port"
+	"$program" serve --data "$work/$port" --listen "127.0.0.1:$port" --advertise "127.0.0.1:$advertised" --spin 0 "$@" </dev/null >"$work/$port.log" 2>&1 &
+	pids="$! $pids"
+}
+
+start_delayed_cluster() { # SIDE PROGRAMS
+	oracles='' oracle_ports=''
+	for _ in 1 2 3; do next_port && oracles=${oracles:+$oracles,}127.0.0.1:$port oracle_ports="$oracle_ports $port"; done
+	for one in $oracle_ports; do serve_delayed "$one" "$2/ddb-oracle" --peers "$oracles" --replicas 3; done
+	for _ in 1 2 3; do next_port && serve_delayed "$port" "$2/ddb-node" -o "$oracles"; done
+	"$2/ddb-route" -o "$oracles" --timeout 60s -c 'CREATE TABLE led (a); INSERT INTO led VALUES (1)' # waits for an election
+	"$2/ddb-route" -o "$oracles" --pg 127.0.0.1:0 --spin 0 --log "$work/$1.log" </dev/null >&2 &
+	pids="$! $pids"
+	await "$work/$1.log" 'serves PostgreSQL clients'
+	eval "port_$1=$(log_port "$work/$1.log") oracle_$1=$oracles"
+}
+
 # cut_accounts SIDE: by hand, so that ddb-split auto does not merge them again.
 cut_accounts() {
 	eval "split=\$programs_$1/ddb-split oracle=\$oracle_$1"
@@ -52,7 +85,7 @@ cut_accounts() {
 		"$split" lead -o "$oracle" "$range" "$node" >/dev/null
 	done <"$work/ranges"
 	# The release 0.1 has no upkeep.
-	! "$split" auto --help >/dev/null 2>&1 || "$work/$1.bin/ddb-up" -a "$work/$1.cluster" >/dev/null
+	[ -n "$delay" ] || ! "$split" auto --help >/dev/null 2>&1 || "$work/$1.bin/ddb-up" -a "$work/$1.cluster" >/dev/null
 }
 
 # start_counted SIDE: one more gateway to the same data, in which callgrind counts; gateway_SIDE is its process.
@@ -69,8 +102,7 @@ start_counted() {
 serve_postgresql() {
 	name=$1
 	shift
-	port=$((port + 1))
-	while grep -qi "$(printf ':%04X ' "$port")" /proc/net/tcp; do port=$((port + 1)); done
+	next_port
 	# shellcheck disable=SC2086  # words on purpose
 	$as postgres -D "$work/postgresql/$name" -h 127.0.0.1 -p "$port" -k '' "$@" </dev/null >"$work/$name.log" 2>&1 &
 	postgresql_pids="$postgresql_pids $!"
@@ -80,7 +112,7 @@ serve_postgresql() {
 # With its default settings.
 start_postgresql() {
 	mkdir "$work/postgresql"
-	as='' port=$((20000 + $$ % 10000))
+	as=''
 	if [ "$(id -u)" -eq 0 ]; then
 		chown postgres "$work/postgresql"
 		as='setpriv --reuid=postgres --regid=postgres --init-groups'
@@ -88,6 +120,8 @@ start_postgresql() {
 	# shellcheck disable=SC2086
 	$as initdb --pgdata="$work/postgresql/primary" --username=postgres --auth=trust --encoding=UTF8 --locale=C >/dev/null
 	serve_postgresql primary -c "synchronous_standby_names=${replicated:+ANY 1 (*)}"
+	primary=$port
+	[ -z "$delay" ] || { next_port && start_relay "$port" "$primary"; }
 	port_postgresql=$port
 	for standby in ${replicated:+standby1 standby2}; do
 		# shellcheck disable=SC2086

@@ -1,4 +1,5 @@
-# What scripts/speed asks of each server. A result is a line: workload, clients, unit, side, round, figure, percent failed, 99th percentile.
+# What scripts/speed asks of each server. A result is a line: workload, clients, unit, side, round, figure, percent failed, 99th percentile,
+# and of ddb-bench the retries for 100 transactions.
 # shellcheck shell=sh disable=SC2154  # variables of scripts/speed
 
 aim_at() { # SIDE
@@ -18,8 +19,8 @@ client() {
 	wait "$client" || fail 69 "${1##*/} failed at $side_of_client: $(grep -m 1 -iE 'error|fatal' "$work/error" || tail -n 1 "$work/error")"
 	pids=${pids#"$client "}
 }
-result() { # WORKLOAD CLIENTS UNIT SIDE FIGURE [FAILED [P99]]
-	! wanted "$1:$2" || echo "$1 $2 $3 $4 $round $5 ${6:--} ${7:--}" >>"$work/results"
+result() { # WORKLOAD CLIENTS UNIT SIDE FIGURE [FAILED [P99 [RETRIES]]]
+	! wanted "$1:$2" || echo "$1 $2 $3 $4 $round $5 ${6:--} ${7:--} ${8-}" >>"$work/results"
 }
 wanted() { # WORKLOAD:CLIENTS
 	echo "$1" | grep -qE -- "$only"
@@ -113,14 +114,20 @@ bench_in_turns() { # WORKLOAD CLIENTS ARGUMENT...
 	wanted "$workload:$clients" || return 0
 	for side in $(sides); do
 		bench "$side" "$@" --clients "$clients" --duration "${seconds}s" --seed "$round$clients"
-		# shellcheck disable=SC2046  # three figures
+		# shellcheck disable=SC2046  # four figures
 		result "$workload" "$clients" per_second "$side" $(awk -F '\t' '
 			NR == 1 { for (i = 1; i <= NF; i++) at[$i] = i }
-			$2 == "all" { print $at["operations"] / $at["seconds"], 100 * $at["errors"] / ($at["errors"] + $at["operations"]), $at["p99_us"] }' "$work/said")
+			$2 == "all" {
+				percent = ($at["errors"] + $at["operations"]) / 100
+				print $at["operations"] / $at["seconds"], $at["errors"] / percent, $at["p99_us"], $at["retries"] / percent
+			}' "$work/said")
 	done
 }
+# PostgreSQL scans tables of one page instead of their indexes, which makes serializable transactions conflict until these have grown.
 prepare_tpcc() {
 	bench "$1" tpcc load --warehouses "$scale"
+	bench "$1" tpcc run --isolation read-committed --clients 64 --duration "${warm_up:-10}s"
+	client "$1" psql --no-psqlrc --quiet --command=ANALYZE
 }
 measure_tpcc() {
 	for isolation in serializable read-committed; do

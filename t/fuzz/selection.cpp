@@ -1,5 +1,5 @@
 // What gateways ask ranges to select, and rows under it.
-#include "codec/selector.hpp"
+#include "batch/selector.hpp"
 
 #include "codec/archive.hpp"
 #include "fuzz/example.hpp"
@@ -9,13 +9,15 @@ using namespace ddb;
 namespace {
 
 /// Bytes that are half a selection and half rows: whatever comes out is a row, or a group.
-void select(codec::Selector& selector, BytesView key, BytesView row) {
+void select(batch::Selector& selector, BytesView key, BytesView row) {
   const auto taken = selector.take(key, row);
   if (taken && *taken) {
     codec::RowReader reader;
     DDB_ASSERT(!selector.gathers());
     (void)reader.open(**taken);
   }
+  selector.defer(key, row);
+  (void)selector.flush([](BytesView, BytesView) { return Result<void>{}; });
   for (const auto& group : selector.take_gathered()) {
     codec::RowReader reader;
     DDB_ASSERT(reader.open(group.key).has_value());
@@ -54,12 +56,12 @@ codec::Selection about_rows() {
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const BytesView bytes = fuzz::view(data, size);
   fuzz::check_message<codec::Selection>(bytes);
-  auto selector = codec::Selector::open(bytes);
+  auto selector = batch::Selector::open(bytes);
   if (selector) {
     for (int64_t number = 0; number < 9; ++number) select(*selector, some_key(number), some_row(number));
     select(*selector, bytes, bytes);
   }
-  auto sound = codec::Selector::open(about_rows());
+  auto sound = batch::Selector::open(about_rows());
   DDB_ASSERT(sound.has_value());
   select(*sound, bytes.substr(0, size / 2), bytes.substr(size / 2));
   return 0;

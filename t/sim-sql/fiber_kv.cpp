@@ -4,8 +4,8 @@
 #include <map>
 
 #include "batch/scan_program.hpp"
+#include "batch/selector.hpp"
 #include "codec/grouped_txn.hpp"
-#include "codec/selector.hpp"
 
 namespace sim {
 
@@ -31,6 +31,7 @@ class FiberKv::Txn : public ddb::env::KvTxn {
   }
 
   ddb::Timestamp read_ts() const override { return client_->read_ts(); }
+  void read_cells(ddb::env::Cells cells) override { client_->coordinator().read_cells(cells); }
   void validate_reads(bool on) override {
     if (on) client_->validate_reads();  // more than is asked for is validated after that
   }
@@ -62,6 +63,10 @@ class FiberKv::Txn : public ddb::env::KvTxn {
   ddb::env::LockMark lock_mark() const override { return client_->coordinator().lock_mark(); }
   void unlock_since(ddb::env::LockMark mark) override { client_->unlock_since(mark); }
   ddb::env::HeldLocks pass_locks() override { return client_->coordinator().pass_locks(); }
+  void choose_snapshot(ddb::env::Snapshot source) override {
+    if (source == ddb::env::Snapshot::current) client_->read_current();
+    if (source == ddb::env::Snapshot::fresh) client_->coordinator().choose_snapshot(source);
+  }
   void read_anew() override {
     if (!kv_.fibers_.stopping()) client_->coordinator().read_anew();
   }
@@ -96,7 +101,7 @@ class FiberKv::Txn : public ddb::env::KvTxn {
     page.rows = std::move(**rows);
     if (request.reverse) std::ranges::reverse(page.rows);
     if (request.select.empty() || !program.empty()) return page;
-    auto selector = ddb::codec::Selector::open(request.select);
+    auto selector = ddb::batch::Selector::open(request.select);
     if (!selector) return std::unexpected(selector.error());
     std::vector<ddb::env::KeyValue> wanted;
     for (const auto& row : page.rows) {

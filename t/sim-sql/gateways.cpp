@@ -117,6 +117,7 @@ class Gateway {
     for (int i = 0; i < 2; ++i) fibers_->spawn([this] { work(); });
     if (!options_.alone) fibers_->spawn([this] { join(); });
     if (restarted_ != nullptr) fibers_->spawn([this, options] { serve_other_thread(options); });
+    if (restarted_ != nullptr) fibers_->spawn([this] { take_turns(); });
     if (creates_roles_) fibers_->spawn([this, options] { serve_shop(options); });
     keep_up(*catalog_);
   }
@@ -165,6 +166,11 @@ class Gateway {
       (void)catalog.tick();
       pause(100ms);
     }
+  }
+
+  void take_turns() {
+    ddb::sql::RowIds ids{catalog_->meta(), *kv_, number_};
+    for (; !fibers_->stopping() && !ended_; pause(world_.between(1ms, 200ms))) draw_in_turn(world_, ids, given_);
   }
 
   void use_sequence(ddb::sql::Catalog& catalog) {

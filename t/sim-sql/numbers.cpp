@@ -11,6 +11,7 @@ namespace {
 
 constexpr int many_max = 40'000;  // several blocks of sql/numbering/row_ids.hpp
 constexpr uint64_t restarted_table = 1'000'000;
+constexpr uint64_t table_of_turns = restarted_table + 1;
 
 class OneNumber final : public ddb::sql::RowSink {
  public:
@@ -78,6 +79,19 @@ void RestartedSequence::draw(ddb::sql::Catalog& catalog) {
   if (!number || !returned_.contains(restart)) return;
   require(restart >= newest, "number " + std::to_string(*number) + " was given after a later restart had returned");
   given_.note(restarted_table, *number);
+}
+
+void draw_in_turn(World& world, ddb::sql::RowIds& ids, GivenNumbers& given) {
+  const bool takes_turn = world.chance(0.8);
+  if (takes_turn) {
+    ids.read_ahead(table_of_turns);
+    ids.begin_turn(ddb::sql::RowIds::Surplus::given_back);
+    ids.lease_ahead(table_of_turns, world.random().below(8));
+  }
+  for (uint64_t left = world.random().below(8); left > 0; --left)
+    if (const auto rowid = ids.next(table_of_turns, false)) given.note(table_of_turns, *rowid);
+  if (takes_turn) ids.give_back(table_of_turns);
+  ids.end_turns();
 }
 
 bool draw_numbers(World& world, ddb::sql::Catalog& catalog, ddb::sql::Session& session, GivenNumbers& given) {

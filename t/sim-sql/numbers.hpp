@@ -32,6 +32,9 @@ class RestartedSequence {
   std::set<uint64_t> returned_{0};  // the others may take effect at any time
 };
 
+/// A turn of a program written for SQLite, or a draw from a block as by any release. There is no write lock, as if each had lost it (WL10).
+void draw_in_turn(World& world, ddb::sql::RowIds& ids, GivenNumbers& given);
+
 /// One statement, or several that belong together. True: it came to what it is for.
 bool draw_numbers(World& world, ddb::sql::Catalog& catalog, ddb::sql::Session& session, GivenNumbers& given);
 

@@ -29,6 +29,7 @@ void Client::begin(Duration limit, const ddb::env::Past& past) {
   reads_past_ = static_cast<bool>(past);
   ddb::txn::Options options{.read_ts = past.at, .newest = past.newest, .isolation = isolation_, .ranges = &router_.map(), .cache = cache_.get()};
   options.leases_locks = options.proves_locks = proves_locks_;
+  options.sends_riders = true;  // if ranges take them
   if (world_.chance(0.2)) {  // P2: some are too large to be staged, or for one request
     options.staging_keys_max = 1;
     if (world_.chance(0.7)) options.whole_keys_max = options.step_rows = options.whole_steps_max = 1;
@@ -183,7 +184,7 @@ void Client::scan_piece(std::shared_ptr<Scan> scan) {
   request.rows_max = 1 + static_cast<uint32_t>(world_.random().below(page_rows_max));
   request.bytes_max = 1 << 20;
   request.select = scan->select;
-  request.parts = scan->select.empty() ? request.rows_max % 3 : 0;  // F15
+  request.parts = scan->select.empty() && lone_query_ != transaction_ ? request.rows_max % 3 : 0;  // F15
   const ddb::Bytes end = request.scan->end;
   read_piece(scan->rest.start, std::move(request), [this, scan, end](ddb::Result<ddb::proto::ReadReply> reply) {
     if (!reply && reply.error().code == ddb::Code::wrong_range) return scan_piece(scan);
@@ -354,6 +355,10 @@ void Client::pump() {
 
 /// Who dawdles does so most between its C and its decision: readers come in between.
 void Client::send(const ddb::txn::Send& wanted) {
+  if (watcher_) watcher_(*wanted.body);
+  // P19: a recovery comes between the early resolves and the decision.
+  const auto* decision = std::get_if<ddb::proto::DecideRequest>(wanted.body.get());
+  if (decision != nullptr && decision->may_ride && world_.chance(0.05)) return later(400ms, [this, wanted] { send_now(wanted); });
   if (!dawdles_) return send_now(wanted);
   const bool decides = std::holds_alternative<ddb::proto::DecideRequest>(*wanted.body);
   later(world_.between(0ms, decides ? 800ms : 100ms), [this, wanted] { send_now(wanted); });

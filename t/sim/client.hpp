@@ -51,6 +51,13 @@ class Client {
   void dawdle() { dawdles_ = true; }
   /// Its locks are leased, and its commits prove them (K10, K21). Otherwise it acts as a gateway of release 0.4.0.
   void prove_locks() { proves_locks_ = true; }
+  /// `watcher` sees each request of its transactions before it is sent.
+  void watch_requests(std::function<void(const ddb::proto::RangeRequestBody&)> watcher) { watcher_ = std::move(watcher); }
+  /// P20, after begin(). It takes no notice of regional clocks, as a gateway that has yet to hear of them.
+  void read_current() {
+    lone_query_ = transaction_;
+    coordinator_->read_current(*given_);
+  }
   /// `limit`: it is given up then. `past`: it only reads, at that.
   void begin(Duration limit = 8s, const ddb::env::Past& past = {});
   /// For what sends nothing, such as marks of locks.
@@ -123,7 +130,9 @@ class Client {
   std::unique_ptr<ddb::txn::Coordinator> coordinator_;
   std::map<ddb::Bytes, ddb::Timestamp> read_at_;  // at read committed: first (P13)
   std::map<uint64_t, PieceDone> reads_;
+  std::function<void(const ddb::proto::RangeRequestBody&)> watcher_;
   CommitDone commit_;
+  uint64_t lone_query_ = 0;  // the last transaction that was one
   bool dawdles_ = false;
   bool proves_locks_ = false;
   bool reads_past_ = false;

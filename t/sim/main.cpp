@@ -33,6 +33,9 @@ int mutate(sim::SeedsOptions options, const std::string& rule) {
   options.run.slow_reads |= rule.starts_with("OV") || rule == "CC5";
   options.run.columns |= rule.starts_with("CC");
   options.run.locks |= rule.starts_with("K21") || rule.starts_with("K22") || rule == "K23";
+  options.run.shared_rows |= rule.starts_with("CV");
+  options.run.guesses |= rule.starts_with("PF") || rule == "P23";
+  options.run.riders |= rule.starts_with("P18") || rule.starts_with("P19") || rule.starts_with("P20") || rule.starts_with("P22");
   options.run.clocks |= rule.starts_with("RC");
   options.run.false_clocks |= rule == "RC1.ceiling" || rule.starts_with("RC2") || rule.starts_with("RC6") || rule == "RC10";
   const auto result = sim::run_seeds(options);
@@ -70,6 +73,9 @@ int main(int argc, char** argv) {
   app.add_flag("--clocks", one.clocks, "regional clocks give timestamps, and are anywhere within their bounds");
   app.add_flag("--false-clocks", one.false_clocks, "the same outside of their bounds: order in real time is not required");
   app.add_flag("--locks", one.locks, "commits prove their row locks, and all pairs of conflicting locks meet while locks get lost");
+  app.add_flag("--shared-rows", one.shared_rows, "transactions read and write different columns of the same rows");
+  app.add_flag("--guesses", one.guesses, "some transactions prefetch and lock rows, mostly the wrong ones");
+  app.add_flag("--riders", one.riders, "commits are finished in later entries, and queries do not ask the oracle");
   app.add_flag("--gray", one.gray, "broken links, slow disks, starved processes and false dates come and go as well");
   app.add_flag("--liveness", one.liveness, "such faults stay for good but spare a majority, and all clients must make progress");
   app.add_option("--cell", one.cell, "run this cell of t/gray-failures.txt, such as cut:gateway:range-leader")->excludes("--liveness");

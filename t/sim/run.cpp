@@ -7,10 +7,12 @@
 #include "codec/archive.hpp"
 #include "foresight.hpp"
 #include "gray_faults.hpp"
+#include "guesses.hpp"
 #include "guest.hpp"
 #include "leftovers.hpp"
 #include "liveness.hpp"
 #include "lock_pairs.hpp"
+#include "lone_queries.hpp"
 #include "loss.hpp"
 #include "member_changer.hpp"
 #include "merges.hpp"
@@ -67,6 +69,9 @@ class Run {
       if (world_.chance(0.6)) mover_->begin();
       if (has_prices() || (options_.ahead && world_.chance(0.7))) foresight_->begin();
       if (has_prices()) splitter_->keep_split(Prices::key);
+      if (options_.shared_rows && options_.seed % 4 != 0)
+        for (const char* const row : {"l1", "l2", "l3"}) splitter_->keep_split(row);
+      for (size_t i = 0; options_.riders && i < Ledger::cuts.size(); ++i) splitter_->keep_split(Ledger::cuts[i]);
       for (auto& one : merges_) one->begin();
       for (size_t i = 0; !options_.busy && i < caretakers_.size(); ++i) caretakers_[i]->begin();
       if (guest_) guest_->begin();
@@ -214,6 +219,7 @@ class Run {
     if (options_.slow_reads) options.cold_share = world_.chance(0.5) ? 0.02 : 0.2;
     ddb::range::DataOptions data;
     data.row_locks.copies = proves_locks();
+    if (options_.riders || (make_guest && options_.seed % 2 == 0)) data.rider_patience = 50ms;
     if (options_.locks && options_.seed % 2 == 1) data.row_locks.silence = 200ms;  // as if gateways paused
     if (options_.slow_reads) data.upkeep = options.upkeep = std::make_shared<RandomAdmission>(world_);
     if (clocks_) data.timestamp_slack = regional_slack;
@@ -308,7 +314,7 @@ class Run {
     return client;
   }
 
-  bool proves_locks() const { return options_.locks || make_guest; }
+  bool proves_locks() const { return options_.locks || options_.guesses || make_guest; }
 
   /// E5: other workloads leave no range alone for long.
   bool has_prices() const { return options_.ahead && !make_guest && options_.seed % 4 == 1; }
@@ -318,6 +324,13 @@ class Run {
     if (options_.seed % 16 == 11) record_.isolation = ddb::env::Isolation::read_committed;  // P13
     asker_ = make_client();
     if (make_guest) return start_clients();
+    if (options_.shared_rows) {
+      for (int i = 0; i < 5; ++i) transactions_.push_back(make_cell_list_client(make_client(), record_, seen_lists_));
+      transactions_.push_back(make_set_client(make_client(), {.pause_max = 400ms}, record_, set_size_));  // it waits for no row
+      return start_clients();
+    }
+    for (int i = 0; options_.riders && i < 6; ++i) transactions_.push_back(make_ledger_client(make_client(), ledger_, i % 2 == 0));
+    if (options_.riders && options_.seed % 2 == 1 && !has_prices()) return start_clients();
     if (has_prices()) {
       for (int i = 0; i < 5; ++i) transactions_.push_back(make_price_client(make_client(), prices_, i == 0));
       return start_clients();
@@ -336,6 +349,7 @@ class Run {
     for (int i = 0; i < 2; ++i) transactions_.push_back(make_block_client(make_client(), habits));
     if (options_.alone) return add_clients_without_metadata(habits);
     if (options_.feeds) add_feeds(habits);
+    for (int i = 0; options_.guesses && i < 4; ++i) transactions_.push_back(make_guessing_client(make_client(), guessed_counters_));
     for (int i = 0; options_.columns && i < 4; ++i) transactions_.push_back(make_column_client(make_client(), habits));
     for (size_t i = 0; options_.locks && !options_.ahead && !options_.false_clocks && i < lock_pair_clients; ++i) {
       auto first = make_client();
@@ -698,6 +712,9 @@ class Run {
   std::unique_ptr<Mover> mover_;
   std::unique_ptr<Foresight> foresight_;
   Prices prices_;
+  Ledger ledger_;
+  SeenLists seen_lists_;
+  CounterHistory guessed_counters_;
   size_t next_lock_pair_ = 97 * options_.seed;  // each seed begins elsewhere in the table
   std::shared_ptr<ddb::txn::ReadCache> read_cache_ = std::make_shared<ddb::txn::ReadCache>();
   std::vector<std::unique_ptr<Merges>> merges_;

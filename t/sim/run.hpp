@@ -21,7 +21,10 @@ struct RunOptions {
   bool clocks = false;  // regional clocks are on, most of the time, and wall clocks are anywhere within their bounds
   bool false_clocks = false;  // the same, but outside of them
   bool slow_reads = false;  // some rows of nodes are not in memory, and take their time (OV6); upkeep is held back (OV12)
+  bool shared_rows = false;  // clients read and write different cells of the same rows (CV1)
   bool locks = false;  // commits prove their locks, and pairs of transactions lose them (K21)
+  bool guesses = false;  // some transactions prefetch rows, mostly the wrong ones (PF1)
+  bool riders = false;  // ranges take riders, and lone queries read transfers between them (P18 to P22)
   bool gray = false;  // the faults of t/gray-failures.txt come and go as well
   bool liveness = false;  // see liveness.hpp
   std::string cell{};  // see cell.hpp; empty: none

@@ -51,7 +51,7 @@ std::string arguments_of(const RunOptions& run) {
       {run.busy, " --busy"},         {run.feeds, " --feeds"},     {run.alone, " --alone"}, {run.ahead, " --ahead"},
       {run.bad_disk, " --bad-disk"}, {run.restful, " --restful"}, {run.ruled, " --ruled"}, {run.slow_reads, " --slow-reads"},
       {run.clocks, " --clocks"},     {run.locks, " --locks"},     {run.gray, " --gray"},   {run.false_clocks, " --false-clocks"},
-      {run.liveness, " --liveness"}};
+      {run.guesses, " --guesses"},   {run.liveness, " --liveness"}, {run.riders, " --riders"}, {run.shared_rows, " --shared-rows"}};
   std::string arguments = "--seconds " + std::to_string(run.seconds);
   for (const auto& [is_set, flag] : flags)
     if (is_set) arguments += flag;

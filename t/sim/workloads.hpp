@@ -15,6 +15,10 @@ std::unique_ptr<Workload> make_register_client(std::unique_ptr<Client> client, c
 std::unique_ptr<Workload> make_list_client(std::unique_ptr<Client> client, const Habits& habits, Record& record);
 std::unique_ptr<Workload> make_set_client(std::unique_ptr<Client> client, const Habits& habits, Record& record, int& size);
 
+/// Lists that share rows, each in a cell. `SeenLists`: what any of these clients has read last, by list.
+using SeenLists = std::map<uint32_t, ddb::Bytes>;
+std::unique_ptr<Workload> make_cell_list_client(std::unique_ptr<Client> client, Record& record, SeenLists& seen);
+
 /// A bank: transfers between accounts, and readers that must always see the same sum.
 struct Bank {
   static constexpr size_t accounts = 5;

@@ -93,6 +93,34 @@ class Messages(unittest.TestCase):
         for sql in "SELECT name FROM item WHERE id = 1", "SELECT * FROM item":
             self.assert_costs(5, lambda: first_page(sql))
 
+    def test_begin_immediate_adds_no_message_to_a_join(self) -> None:
+        db = sqlite3.connect(PATH, isolation_level=None)
+
+        def join() -> int:
+            with db:
+                db.execute("BEGIN IMMEDIATE")
+                return cost(lambda: db.execute("SELECT sum(n) FROM card CROSS JOIN large ON large.id = -7 * rank").fetchall())
+
+        self.assert_costs(15, join)
+
+    def test_a_transaction_fetches_a_small_table_once(self) -> None:
+        queries = [f"SELECT title FROM card WHERE id = {1 + n % 5}" for n in range(40)]
+        self.assert_costs(8, lambda: cost(lambda: page("BEGIN", *queries)))
+
+    def test_rowids_add_no_messages_for_each_row(self) -> None:
+        """Each INSERT looks its key up. The others are for the lock, timestamps and the commit."""
+        db = sqlite3.connect(PATH)
+        db.execute("CREATE TABLE tag (name PRIMARY KEY)")
+
+        def insert() -> None:
+            subprocess.check_call(["sqlite3", "-cmd", ".timeout 60000", PATH, f"INSERT INTO tag VALUES ({next(UNUSED)})"])
+            with db:
+                db.executemany("INSERT INTO tag VALUES (?)", [(f"t{n}",) for n in itertools.islice(names, 20)])
+
+        names = itertools.count()
+        self.assert_costs(20 + 20, lambda: cost(insert))
+        self.assertEqual(db.execute("SELECT max(rowid) - count(*) FROM tag").fetchall(), [(0,)])
+
     def test_no_table_is_sampled_for_a_page(self) -> None:
         """One message brings all statistics. The file has had the table `large` since before it was adopted."""
         queries = [

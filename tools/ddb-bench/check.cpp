@@ -110,7 +110,8 @@ std::unique_ptr<Client> Checked::make_client(const std::string& workload, uint32
   } else {
     client->session = std::make_unique<RpcClient>(loop_, gateways_[number % gateways_.size()], options_.timeout);
     client->session->use(options_.database);
-    const Layout layout = options_.search && workload == "set" ? Layout::full_text : options_.joins ? Layout::joined : Layout::keyed;
+    Layout layout = options_.search && workload == "set" ? Layout::full_text : options_.joins ? Layout::joined : Layout::keyed;
+    if (options_.shared_rows && (workload == "register" || workload == "list-append")) layout = Layout::columns;
     client->table = make_sql_table(fibers_, *client->session, table_name(workload), isolation_, layout);
   }
   return client;

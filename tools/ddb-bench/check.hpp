@@ -24,6 +24,7 @@ struct CheckOptions {
   uint64_t seed = 1;
   bool search = false;                 // the workload set has a full-text table
   bool joins = false;                  // the other tables are read by joins over an index
+  bool shared_rows = false;            // registers and lists are columns of common rows
 };
 
 Result<void> run_check(cli::Context& context, const CheckOptions& options);

@@ -94,6 +94,7 @@ int main(int argc, char** argv) {
       .option("--file", check.file, "check a recorded history instead; -: the standard input")
       .option("--isolation", check.isolation, "isolation level of transactions, at which their history is checked").one_of({"serializable", "snapshot", "read-committed"})
       .option("--via", check.via, "use gateways, or the nodes directly").one_of({"sql", "kv"})
+      .flag("--shared-rows", check.shared_rows, "keep three registers or lists in the columns of each row")
       .flag("--search", check.search, "keep the sets in a full-text table, and read them through its index")
       .flag("--joins", check.joins, "read by joins over a secondary index, whose look-ups are batched")
       .with_oracle()

@@ -1,3 +1,7 @@
+#include <fmt/format.h>
+
+#include <array>
+
 #include "table.hpp"
 
 namespace ddb::bench {
@@ -10,6 +14,23 @@ std::optional<std::string> text(codec::Value& value) {
   return held == nullptr ? std::nullopt : std::optional{std::move(*held)};
 }
 
+/// Where Layout::columns keeps a key.
+struct TableCell {
+  std::string row;
+  uint64_t column = 0;
+
+  static TableCell of(const std::string& key) {
+    const uint64_t number = std::stoull(key.substr(key.rfind('-') + 1));
+    return {fmt::format("{:02x}-{}", number / 3 * 101 % 256, number / 3), number % 3};
+  }
+};
+
+/// Each reads column {1} of table {0} on another path.
+constexpr std::array cell_queries{"SELECT v{1} FROM {0} WHERE k = :k", "SELECT v{1} FROM {0} WHERE u = :k",
+                                  "SELECT v{1} FROM {0} WHERE k BETWEEN :k AND :k AND v{1} IS NOT NULL",
+                                  "SELECT max(v{1}) FROM {0} WHERE k BETWEEN :k AND :k",
+                                  "SELECT b.v{1} FROM {0} a CROSS JOIN {0} b ON b.k = a.u WHERE a.k = :k"};
+
 class SqlTable final : public Table {
  public:
   SqlTable(client::Scheduler& scheduler, RpcClient& session, std::string name, env::Isolation isolation, Layout layout)
@@ -19,6 +40,7 @@ class SqlTable final : public Table {
     if (auto dropped = run("DROP TABLE IF EXISTS " + name_); !dropped) return std::unexpected(dropped.error());
     const std::string create =
         layout_ == Layout::full_text ? "CREATE VIRTUAL TABLE " + name_ + " USING fts5(k, v)"
+        : layout_ == Layout::columns ? "CREATE TABLE " + name_ + " (k TEXT PRIMARY KEY, u TEXT UNIQUE, v0 TEXT, v1 TEXT, v2 TEXT)"
         : layout_ == Layout::joined  ? "CREATE TABLE " + name_ + " (k TEXT UNIQUE, v TEXT)"
                                      : "CREATE TABLE " + name_ + " (k TEXT PRIMARY KEY, v TEXT)";
     if (auto created = run(create); !created) return std::unexpected(created.error());
@@ -41,6 +63,7 @@ class SqlTable final : public Table {
   }
 
   Result<std::vector<std::optional<std::string>>> get(std::vector<std::string> keys) override {
+    if (layout_ == Layout::columns) return get_cells(keys);
     std::string list;
     Parameters parameters;
     for (size_t i = 0; i < keys.size(); ++i) {
@@ -69,12 +92,14 @@ class SqlTable final : public Table {
   }
 
   Result<void> put(const std::string& key, const std::string& value) override {
+    if (layout_ == Layout::columns) return set_cell(key, value, false);
     return change("INSERT INTO " + name_ + " VALUES (:k, :v) ON CONFLICT (k) DO UPDATE SET v = excluded.v", {{":k", key}, {":v", value}});
   }
   Result<void> insert(const std::string& key, const std::string& value) override {
     return change("INSERT INTO " + name_ + " VALUES (:k, :v)", {{":k", key}, {":v", value}});
   }
   Result<void> append(const std::string& key, const std::string& value) override {
+    if (layout_ == Layout::columns) return set_cell(key, value, true);
     return change("INSERT INTO " + name_ + " VALUES (:k, :v) ON CONFLICT (k) DO UPDATE SET v = v || ' ' || excluded.v", {{":k", key}, {":v", value}});
   }
 
@@ -89,6 +114,26 @@ class SqlTable final : public Table {
   }
 
  private:
+  Result<std::vector<std::optional<std::string>>> get_cells(const std::vector<std::string>& keys) {
+    std::vector<std::optional<std::string>> values;
+    for (const std::string& key : keys) {
+      const TableCell cell = TableCell::of(key);
+      const char* const query = cell_queries[cell_reads_++ % cell_queries.size()];
+      auto rows = run(fmt::format(fmt::runtime(query), name_, cell.column), {{":k", cell.row}});
+      if (!rows) return std::unexpected(without_effect(rows.error()));
+      values.push_back(rows->empty() ? std::nullopt : text(rows->front().at(0)));
+    }
+    return values;
+  }
+
+  Result<void> set_cell(const std::string& key, const std::string& value, bool appends) {
+    const TableCell cell = TableCell::of(key);
+    const std::string kept = appends ? fmt::format("coalesce(v{} || ' ', '') || ", cell.column) : "";
+    return change(fmt::format("INSERT INTO {0} (k, u, v{1}) VALUES (:k, :k, :v) ON CONFLICT (k) DO UPDATE SET v{1} = {2}excluded.v{1}", name_,
+                              cell.column, kept),
+                  {{":k", cell.row}, {":v", value}});
+  }
+
   std::string select() const {
     return layout_ == Layout::joined ? "SELECT k, b.v FROM " + name_ + " a CROSS JOIN " + name_ + " b USING (k)" : "SELECT k, v FROM " + name_;
   }
@@ -117,6 +162,7 @@ class SqlTable final : public Table {
   std::string name_;
   const env::Isolation isolation_;
   const Layout layout_;
+  size_t cell_reads_ = 0;
   bool alone_ = false;
   bool recent_ = false;  // the last look at the past was at what is near
 };

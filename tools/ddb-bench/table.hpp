@@ -52,6 +52,7 @@ enum class Layout : uint8_t {
   keyed,      // by its primary key
   joined,     // by a unique index; reads join the table with itself
   full_text,  // it can only insert, and scan for a key's first word
+  columns,    // three keys share a row, by the number after their last dash; it cannot insert or scan
 };
 
 /// `name` is of letters and underscores. Everything must outlive the table.

@@ -49,6 +49,7 @@ std::string text_of(const proto::Entry& entry) {
   if (entry.kind == proto::EntryKind::config) return "a change of members";
   const auto command = codec::decode<range::DataCommand>(entry.data);
   if (!command) return "of another kind";
+  const char* const riders = command->riders.empty() ? "" : ", and finish earlier commits";
   return std::visit(Overloaded{[](const range::CommitCommand& c) { return rows_text("commit", c.writes.size()); },
                                [](const range::PrepareCommand& c) { return rows_text("prepare", c.writes.size()); },
                                [](const range::ResolveCommand& c) { return rows_text("resolve", c.keys.size()); },
@@ -61,7 +62,7 @@ std::string text_of(const proto::Entry& entry) {
                                [](const range::CheckCommand&) { return std::string{"compare replicas"}; },
                                [](const range::VerdictCommand&) { return std::string{"verdict of a comparison"}; },
                                [](const auto&) { return std::string{"of another kind"}; }},
-                    command->body);
+                    command->body) + riders;
 }
 
 class Dump {
@@ -141,7 +142,7 @@ class Dump {
   }
 
   void transactions() {
-    static constexpr std::array states{"", "pending", "staging", "committed"};
+    static constexpr std::array states{"", "pending", "staging", "committed", "receipt"};
     context_.out().columns({"range", "anchor", "transaction", "state", "c0", "commit", "keys", "resolved"});
     scan(env::Table::txn, [&](RangeId range, BytesView stored, BytesView value) {
       const auto payload = codec::unseal(stored, value);

@@ -542,7 +542,7 @@ class Daemon {
   gateway::FragmentServer fragments_{loop_, gateway_, policy::region_of(cluster_.locality), pg::make_restored_context};
   gateway::AllGateways gateways_{{.meta = gateway_.meta(), .loop = loop_, .scheduler = gateway_.fibers(), .sleep = [this](Duration time) { gateway_.sleep(time); }}};
   gateway::DefaultLimits limits_{gateway_.meta(), [this](std::function<void()> changed) {
-                                   gateway_.main().watch(gateway::session_defaults_key, {}, [changed](BytesView) { changed(); });
+                                   gateway_.main().watch(sql::session_defaults_key, {}, [changed](BytesView) { changed(); });
                                  }};
   server::ProbeHost probes_{loop_, [this] { return probe_subject(); }};
   std::optional<gateway::LogIns> log_ins_;

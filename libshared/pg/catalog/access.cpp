@@ -6,9 +6,11 @@
 #include <map>
 #include <tuple>
 
+#include "base/text.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/type/name_resolver.hpp"
 #include "pg/type/namespaces.hpp"
+#include "pg/type/scan.hpp"
 #include "sql/access/grants.hpp"
 #include "sql/access/rights.hpp"
 #include "sql/access/scopes.hpp"
@@ -116,12 +118,15 @@ void has_function_privilege(sqlite3_context* context, int count, sqlite3_value**
 std::string asked_text(sqlite3_value* value) { return reinterpret_cast<const char*>(sqlite3_value_text(value)); }
 
 /// Whether `holds` for a right in a list such as 'CREATE, USAGE WITH GRANT OPTION'. Its second argument: the option is asked for.
-bool holds_listed(const std::string& list, const std::function<bool(sql::Right, bool)>& holds) {
-  const sql::ParsedStatement s = sql::parse_statement(list);
-  for (size_t i = 0; i < s.tokens.size(); ++i)
+bool holds_listed(std::string_view list, const std::function<bool(sql::Right, bool)>& holds) {
+  do {
+    std::string_view item = trimmed(take_while(list, [](char c) { return c != ','; }));
+    const std::string_view name = take_while(item, is_ascii_letter);
     for (const auto& [right, letter] : shown_rights)
-      if ((s.is(i, to_string(right)) || (right == sql::Right::temporary && s.is(i, "TEMP"))) && holds(right, s.is(i + 1, "WITH")))
+      if (sql::equal_nocase(sql::equal_nocase(name, "TEMP") ? "TEMPORARY" : name, to_string(right)) &&
+          holds(right, !item.empty()))
         return true;
+  } while (take_prefix(list, ","));
   return false;
 }
 

@@ -12,7 +12,7 @@
 #include "pg/query/tree/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/expression_words.hpp"
-#include "pg/translate/folding.hpp"
+#include "pg/translate/qualified_names.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/defaults.hpp"

@@ -7,7 +7,7 @@
 #include "pg/catalog/domain_columns.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/define/names.hpp"
-#include "pg/translate/folding.hpp"
+#include "pg/translate/qualified_names.hpp"
 
 namespace ddb::pg {
 

@@ -297,10 +297,7 @@ void information_triggers(Rows& out, const Schema& schema) {
 void triggered_update_columns(Rows& out, const Schema& schema) {
   for (const auto& [stored, said] : known_triggers(schema)) {
     const Place table = place_of(schema, stored->table);
-    for (const std::string& event : said.events) {
-      const sql::ParsedStatement s = sql::parse_statement(event);  // UPDATE OF a, b
-      for (size_t i = 2; i < s.tokens.size(); i += 2) out.add({Place{table.schema, said.name}, table, s.name(i)});
-    }
+    for (const std::string& column : said.columns) out.add({Place{table.schema, said.name}, table, column});
   }
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "pg/catalog/catalog.hpp"
+#include "pg/define/names.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/schema/alter_table.hpp"
@@ -130,7 +131,8 @@ std::vector<ConstraintView> constraints_of(const sql::Schema& schema, Parenthese
 
 std::vector<ConstraintView> constraints_around(const sql::Schema& schema, const std::vector<std::string>& tables) {
   return constraints_where(schema, Parentheses::all, [&](const sql::Table& table) {
-    return std::ranges::any_of(tables, [&](const std::string& name) { return sql::may_name(table.sql, name); });
+    const auto refers_to_one = [&](const auto& key) { return is_named(tables, key.parent); };
+    return is_named(tables, table.name) || std::ranges::any_of(descriptor_of(table).foreign_keys, refers_to_one);
   });
 }
 

@@ -37,7 +37,7 @@ std::vector<ConstraintView> constraints_where(const sql::Schema& schema, Parenth
                                               const std::function<bool(const sql::Table&)>& is_wanted);
 /// Of the table that may have a constraint with this oid.
 std::vector<ConstraintView> constraints_beside(const sql::Schema& schema, Parentheses parentheses, int64_t oid);
-/// At least those of these tables, and those that refer to them.
+/// Of these tables, and of the tables that refer to them.
 std::vector<ConstraintView> constraints_around(const sql::Schema& schema, const std::vector<std::string>& tables);
 
 }  // namespace ddb::pg

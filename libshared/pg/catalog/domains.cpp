@@ -5,7 +5,6 @@
 #include "pg/catalog/domain_columns.hpp"
 #include "pg/define/shown_expression.hpp"
 #include "pg/parse/tree.hpp"
-#include "pg/translate/command_words.hpp"
 #include "pg/translate/definition_source.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/composite.hpp"
@@ -24,11 +23,9 @@ void read_constraints(const Node& constraints, const DefinitionSource& source, D
     const Node& one = constraints.at(i);
     const std::string_view kind = one["contype"].text();
     out.not_null = out.not_null || kind == "CONSTR_NOTNULL";
-    if (kind == "CONSTR_DEFAULT") {
-      const size_t begin = source.token_at(source.find(one.offset(), "DEFAULT")) + 1;
-      const size_t end = source.token_at(std::min(constraints.at(i + 1).offset(), source.find(one.offset(), ";")));
-      out.default_sql = source.text({source.tokens()[begin].offset, source.tokens()[end - 1].end()});
-    }
+    if (kind == "CONSTR_DEFAULT")
+      out.default_sql =
+          source.trimmed_text({source.begin_of(one["raw_expr"]), std::min(constraints.at(i + 1).offset(), source.end())});
     if (kind != "CONSTR_CHECK") continue;
     std::string name{one["conname"].text()};
     if (name.empty()) name = unnamed++ == 0 ? usual : usual + std::to_string(unnamed - 1);

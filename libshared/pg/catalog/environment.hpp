@@ -23,6 +23,10 @@ namespace ddb::keeper {
 struct MeasuredSpace;
 }
 
+namespace ddb::sql {
+struct SessionDefaults;
+}
+
 namespace ddb::pg {
 
 struct Cursor {
@@ -78,6 +82,8 @@ struct Environment {
   std::function<const keeper::MeasuredSpace&(const std::string& database)> space = {};
   /// The committed schema of a database, or of this one without a name; nullptr: it cannot be opened. May suspend the caller.
   std::function<std::shared_ptr<const sql::Schema>(const std::string& database)> committed_schema = {};
+  /// Applies the ALTER ROLE and ALTER DATABASE ... SET of the open transaction to the committed settings.
+  std::function<void(std::vector<sql::SessionDefaults>&)> edit_defaults = {};
 };
 
 /// Adds version(), now() and their like to a connection. `environment` must outlive it.

@@ -3,16 +3,16 @@
 
 #include <algorithm>
 
-#include "gateway/session_defaults.hpp"
 #include "pg/catalog/values.hpp"
-#include "sql/access/password_expiry.hpp"
+#include "sql/catalog/session_defaults.hpp"
+#include "sql/parse/password_expiry.hpp"
 
 namespace ddb::pg {
 
 namespace {
 
 using namespace catalog;
-using gateway::read_defaults, gateway::SessionDefaults;
+using sql::read_defaults, sql::SessionDefaults;
 
 struct ShownRole {
   int64_t oid;
@@ -108,13 +108,14 @@ void applicable_roles(Rows& out, const Schema&) {
 
 void pg_db_role_setting(Rows& out, const Schema&) {
   const Environment& environment = out.environment;
-  const auto all = environment.cluster == nullptr ? Result<std::vector<SessionDefaults>>{} : read_defaults(*environment.cluster);
+  auto all = environment.cluster == nullptr ? Result<std::vector<SessionDefaults>>{} : read_defaults(*environment.cluster);
+  if (all && environment.edit_defaults) environment.edit_defaults(*all);
   auto databases = databases_of(environment);
   databases[""] = 0;
   const sql::Access& access = roles_of(environment);
   for (const SessionDefaults& one : all ? *all : std::vector<SessionDefaults>{}) {
     const sql::Role* const bound = access.find(one.role_id);
-    if (bound == nullptr && one.role_id != sql::everybody) continue;
+    if (one.settings.empty() || (bound == nullptr && one.role_id != sql::everybody)) continue;
     const auto role = one.role.empty() ? 0 : role_number(environment, bound != nullptr ? bound->name : one.role);
     Array settings;
     for (const auto& [name, value] : one.settings) settings.emplace_back(std::string{name}.append("=").append(value));

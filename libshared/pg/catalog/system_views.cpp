@@ -9,7 +9,7 @@
 #include "pg/define/retranslation.hpp"
 #include "pg/depend/change_planner.hpp"
 #include "pg/depend/earlier_definitions.hpp"
-#include "pg/translate/folding.hpp"
+#include "pg/translate/qualified_names.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/extensions.hpp"
 #include "sql/parse/lexer.hpp"

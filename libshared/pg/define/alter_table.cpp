@@ -313,7 +313,7 @@ void TableChanges::retype(const Text& text, const Node& node, Part part) {
     retyping_->keeping.push_back(alter_ + change);
   } else if (value || converts_itself(from.oid, to.oid)) {
     check_no_equal_nulls(table, name, false);
-    const Expression converted{text, value, {text.behind(type.offset(), "USING"), part.end}};
+    const Expression converted{text, value, {text.begin_of(value), part.end}};
     sql::Table before = table;
     for (sql::Column& one : before.columns)
       if (retyping_->types.contains(one.id)) one.type = retyping_->types.at(one.id);
@@ -347,7 +347,7 @@ Command alter_table(const Text& text, const Node& root) {
     const Node& change = root["cmds"].at(i);
     const Part part = i < parts.size() ? parts[i] : Part{};
     if (skips_change(change, whole.object, text.schema())) continue;
-    if (auto step = own_step(text, root, change, part)) {
+    if (auto step = own_step(text, root, change)) {
       end_plain_steps();
       whole.steps.push_back(*std::move(step));
     } else if (of_table) {

@@ -7,21 +7,21 @@
 
 #include "pg/define/partition.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/parse/assignments.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/syntax_tree.hpp"
 
 namespace ddb::pg {
 
 namespace {
 
 /// What tells the rows of an upsert apart: the columns behind ON CONFLICT, which the role may read anyway, or else the table's key.
-std::string row_identity(const sql::ParsedStatement& s, const sql::Table& table) {
-  const sql::TokenSpan upsert = s.head.dml.upsert;
-  const size_t open = upsert.first + 2, behind = s.symbol(open, "(") ? sql::skip_parentheses(s, open, upsert.last) : open;
-  bool plain = behind > open && s.is(behind, "DO");
-  for (size_t i = open + 1; plain && i < behind; i += 2) plain = s.is_identifier(i) && (s.symbol(i + 1, ",") || i + 2 == behind);
-  if (plain) return std::string{s.cut({open + 1, behind - 1})};
+std::string row_identity(const sql::ParsedStatement& s, const sql::UpsertClause& upsert, const sql::Table& table) {
+  const auto is_column = [&](sql::TokenSpan term) { return term.last == term.first + 1 && s.is_identifier(term.first); };
+  if (upsert.key_where.empty() && std::ranges::all_of(sql::split_row(s, upsert.key_terms), is_column))
+    return std::string{s.cut(upsert.key_terms)};
   std::string key;
   for (const sql::KeyColumn& part : table.primary_key)
     key += (key.empty() ? "" : ", ") + sql::quote_name(table.column(part.column)->name);
@@ -30,9 +30,20 @@ std::string row_identity(const sql::ParsedStatement& s, const sql::Table& table)
 
 std::string qualified_condition(const Partition& partition, const std::string& alias) {
   sql::Edits edits{partition.condition};
-  for (const sql::Token& token : sql::tokenize(partition.condition))
-    if (token.kind == sql::TokenKind::quoted) edits.insert(token.offset, sql::quote_name(alias) + ".");
+  const sql::ParsedStatement s = sql::parse_statement(partition.condition);
+  for (const sql::SyntaxNode& node : s.tree().nodes())
+    if (node.is(sql::NodeKind::column)) edits.insert(s.tokens[node.token].offset, sql::quote_name(alias) + ".");
   return edits.apply();
+}
+
+/// SQLite knows no alias in RETURNING.
+void name_parent_in_returning(const sql::ParsedStatement& s, const Partition& partition, sql::Edits& edits) {
+  for (const sql::SyntaxNode& node : s.tree().nodes()) {
+    const size_t label = qualifier_of(node);
+    if (node.span.first < s.head.dml.returning.first || label == sql::SyntaxNode::no_token) continue;
+    if (sql::same_name(s.name(label), s.head.dml.table) && sql::source_named_at(s, label) == nullptr)
+      edits.replace(s.tokens[label].offset, s.tokens[label].end(), sql::quote_name(partition.parent));
+  }
 }
 
 void turn_to_parent(const sql::ParsedStatement& s, const Partition& partition, sql::Edits& edits) {
@@ -40,16 +51,13 @@ void turn_to_parent(const sql::ParsedStatement& s, const Partition& partition, s
   const std::string alias = head.alias.empty() ? head.table : head.alias;
   edits.replace(s.tokens[head.target.first].offset, s.tokens[head.target.last - 1].end(),
                 sql::quote_name(partition.parent) + (head.alias.empty() ? " AS " + sql::quote_name(alias) : ""));
-  for (size_t i = head.returning.first; i < head.returning.last; ++i)  // SQLite knows no alias there
-    if (s.is_identifier(i) && s.symbol(i + 1, ".") && sql::same_name(s.name(i), head.table))
-      edits.replace(s.tokens[i].offset, s.tokens[i + 1].end(), "");
-  if (const size_t open = head.upsert.first + 2; !head.upsert.empty() && s.symbol(open, "(")) {
+  if (!head.returning.empty()) name_parent_in_returning(s, partition, edits);
+  for (const sql::UpsertClause& upsert : sql::upsert_clauses(s, head)) {
+    if (upsert.key_terms.empty()) continue;
     // SQLite finds a partial index by its whole condition, and passes over one that the index lacks.
-    const size_t behind = sql::skip_parentheses(s, open, head.upsert.last);
-    const bool has_own = s.is(behind, "WHERE");
-    edits.insert(s.tokens[has_own ? behind : behind - 1].end(),
-                 has_own ? " " + partition.condition + " AND (" : " WHERE " + partition.condition);
-    if (has_own) edits.insert(s.tokens[sql::find_word(s, {behind, head.upsert.last}, "DO") - 1].end(), ")");
+    const bool has_own = !upsert.key_where.empty();
+    if (has_own) edits.insert(s.tokens[upsert.key_where.first].offset, partition.condition + " AND (");
+    edits.insert(s.tokens[upsert.key.last - 1].end(), has_own ? ")" : " WHERE " + partition.condition);
   }
   if (s.head.kind == sql::StatementKind::insert) return;
   const size_t end = std::max({head.target.last, head.alias_clause.last, head.set.last, head.from.last, head.where.last});
@@ -66,8 +74,9 @@ SqlResult<std::optional<std::string>> checked_change(std::string_view sql, const
   if (table == nullptr) return std::nullopt;
   sql::Edits edits{sql};
   std::vector<std::string> checks;
-  if (head.rows.size() != 1 && sql::find_word(s, head.upsert, "UPDATE") < head.upsert.last)
-    checks.push_back("pg_affects(" + row_identity(s, *table) + ")");
+  const auto upserts = head.rows.size() != 1 ? sql::upsert_clauses(s, head) : std::vector<sql::UpsertClause>{};
+  if (!std::ranges::all_of(upserts, &sql::TokenSpan::empty, &sql::UpsertClause::set))
+    checks.push_back("pg_affects(" + row_identity(s, upserts.front(), *table) + ")");
   if (const auto partition = table->id < temporary_ids ? Partition::find(schema, head.table) : std::nullopt) {
     turn_to_parent(s, *partition, edits);
     const std::string message = "new row for relation \"" + partition->name + "\" violates partition constraint";

@@ -4,19 +4,19 @@
 
 #include "pg/define/shown_expression.hpp"
 #include "pg/define/stored_expression.hpp"
+#include "pg/parse/folding.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/sqlite_forms.hpp"
 #include "pg/translate/expression_words.hpp"
-#include "pg/translate/folding.hpp"
 #include "pg/type/column_conversion.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/decimal.hpp"
 #include "pg/type/defaults.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/row/query.hpp"
-#include "sql/row/sqlite_features.hpp"
 #include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/expression_text.hpp"
+#include "sql/schema_text/sqlite_features.hpp"
 
 namespace ddb::pg::define {
 
@@ -173,7 +173,13 @@ std::optional<std::string> retyped_default(const Text& text, const sql::Column& 
   }
   const Parsed parsed{"SELECT " + words, text};
   if (!parsed) return std::nullopt;  // it is in SQLite's dialect
-  const std::string sql = must(unplaced(caught([&] { return default_value(sole_expression(parsed), declared); })));
+  auto made = caught([&] { return default_value(sole_expression(parsed), declared); });
+  if (!made && !text.reading().strict) {  // it converts by its text, so only a row that takes it may fail
+    const Parsed by_text{"SELECT (" + words + ")::text", text};
+    made = caught([&] { return default_value(sole_expression(by_text), declared); });
+    if (!made) return std::nullopt;
+  }
+  const std::string sql = must(unplaced(std::move(made)));
   return sql == column.default_sql || sql::recorded_default(sql) == column.default_sql ? std::nullopt : std::optional{sql};
 }
 

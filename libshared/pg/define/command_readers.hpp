@@ -45,10 +45,10 @@ std::string existing_name(std::string_view space, std::string_view name, const R
 /// Of a RangeVar, or of a list of names.
 std::string existing_name(const Node& names, const Reading& reading);
 /// Of a list of names. 3F000.
-std::string created_name(const Node& names, const Reading& reading);
+std::string created_name(sql::ObjectKind kind, const Node& names, const Reading& reading);
 /// The schema of a new object. `space`: what the client has written, if anything. 3F000.
 std::string schema_for_new(std::string_view space, const Reading& reading);
-std::string created_name(std::string_view space, std::string_view name, const Reading& reading);
+std::string created_name(sql::ObjectKind kind, std::string_view space, std::string_view name, const Reading& reading);
 
 /// The stored name that a RenameStmt or an AlterObjectSchemaStmt gives to the object with this one. 3F000.
 std::string changed_name(const Node& node, const std::string& stored, const Reading& reading);

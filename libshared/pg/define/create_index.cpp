@@ -167,7 +167,7 @@ Unique exclusion_of(const Text& text, const Node& node, const sql::Table& table)
   for (const sql::Exclusion::Key& key : all.keys) append(keys, key.expression);
   out.exclusion = fmt::format("({}{}{})", keys, all.encode(), words.encode());
   if (const Node& where = node["where_clause"])
-    out.exclusion += " WHERE " + stored_immutable({text, where, text.list_at(text.find(node.offset(), "WHERE")).at(0)}, table);
+    out.exclusion += " WHERE " + stored_immutable({text, where, text.enclosed(where)}, table);
   return out;
 }
 
@@ -223,11 +223,12 @@ Command create_index(const Text& text, const Node& root) {
     name = cut_generated_name(text.schema(), table.name, usual_index_name(table.name, root));
   if (name.empty()) name = free_index_name(text.schema(), usual_index_name(table.name, root));
   name = root["if_not_exists"] ? sql::twin_or_same(text.schema(), name) : unused_spelling(text.schema(), name);
+  if (root["idxname"]) text.reading().state(name, {sql::ObjectKind::index, "", std::string{root["idxname"].text()}});
   std::string sql =
       fmt::format("CREATE {}INDEX {}{} ON {} ({}{})", root["unique"] ? "UNIQUE " : "",
                   root["if_not_exists"] ? "IF NOT EXISTS " : "", plain_name(name), plain_name(table.name), keys, words.encode());
   if (const Node& where = root["whereClause"])
-    sql += " WHERE " + stored_immutable({text, where, {text.behind(relation.offset(), "WHERE"), text.end()}}, table);
+    sql += " WHERE " + stored_immutable({text, where, {text.begin_of(where), text.end()}}, table);
   return CreateCommand{.sql = std::move(sql)};
 }
 

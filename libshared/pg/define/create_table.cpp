@@ -49,7 +49,7 @@ Command create_table(const Text& text, const Node& root) {
   const Node& relation = root["relation"];
   root["options"].skip();  // how it is stored
   (void)root["tablespacename"], (void)root["accessMethod"];
-  const NewTable made{text.new_name(relation, bool{root["if_not_exists"]}), text.is_temporary(relation),
+  const NewTable made{text.new_name(sql::ObjectKind::table, relation, bool{root["if_not_exists"]}), text.is_temporary(relation),
                       bool{root["if_not_exists"]}};
   const OnCommit later = at_commit(root["oncommit"], made.name, made.temporary);
   if (root["partbound"]) return DefineCommand{std::make_shared<const Definition>(partition_of(text, root))};

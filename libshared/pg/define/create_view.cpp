@@ -9,14 +9,17 @@
 #include "pg/define/create_table.hpp"
 #include "pg/define/domain_rules.hpp"
 #include "pg/define/targets.hpp"
+#include "pg/parse/folding.hpp"
+#include "pg/parse/layout.hpp"
+#include "pg/parse/respelling.hpp"
 #include "pg/translate/qualified_names.hpp"
-#include "pg/translate/respelling.hpp"
 #include "pg/translate/temporary_names.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/domains.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/typed_table.hpp"
@@ -61,10 +64,13 @@ std::string column_list(const Node& names) { return names ? " (" + name_list(nam
 
 /// To SQLite as to PostgreSQL, as far as that can be told without the types of its columns.
 bool means_the_same(const Text& text, Part query) {
-  static constexpr std::array<std::string_view, 5> others{"/", "%", "::", "like", "order"};
-  for (size_t i = text.token_at(query.begin); i < text.token_at(query.end); ++i)
-    if (text.tokens()[i].kind == sql::TokenKind::real || std::ranges::count(others, sql::to_lower(text.at(i))) > 0) return false;
-  return true;
+  const std::string plain = with_plain_strings(text.text(query));
+  const sql::ParsedStatement s = sql::parse_statement(plain);
+  return s.tree().root() != nullptr && std::ranges::none_of(s.tree().nodes(), [&](const sql::SyntaxNode& node) {
+           if (node.is(sql::NodeKind::literal)) return s.tokens[node.token].kind == sql::TokenKind::real;
+           return node.is(sql::NodeKind::order_by) ||
+                  (node.is(sql::NodeKind::binary) && s.is_any(node.token, {"/", "%", "LIKE"}));
+         });
 }
 
 /// The statements that give a view the options of its WITH, in place of those of the view that it replaces.
@@ -89,7 +95,9 @@ CreateAsCommand table_of_query(const Text& text, const Node& into, const std::st
   const bool temporary = text.is_temporary(relation);
   into["options"].skip();
   (void)into["tableSpaceName"], (void)into["accessMethod"];
-  CreateAsCommand out{.table = text.new_name(relation, conditional), .conditional = conditional, .fills = !into["skipData"]};
+  CreateAsCommand out{.table = text.new_name(sql::ObjectKind::table, relation, conditional),
+                      .conditional = conditional,
+                      .fills = !into["skipData"]};
   out.at_commit = at_commit(into["onCommit"], out.table, temporary);
   out.definition = (temporary ? "CREATE TEMP TABLE " : "CREATE TABLE ") + sql::quote_name(out.table);
   const StoredQuery stored = must(unplaced(stored_query(query, text.reading(), false)));
@@ -135,16 +143,18 @@ std::string view_text(const Text& text, const std::string& head, Part query) {
 
 Command create_view(const Text& text, const Node& root) {
   const Node& relation = root["view"];
-  if (text.find(0, "RECURSIVE") < relation.offset()) unsupported("CREATE RECURSIVE VIEW", 0, "write WITH RECURSIVE in its query");
+  const CommandLayout layout = CommandLayout::of(text);
+  if (layout.is_recursive) unsupported("CREATE RECURSIVE VIEW", 0, "write WITH RECURSIVE in its query");
   if (root["withCheckOption"].text() != "NO_CHECK_OPTION") unsupported("WITH CHECK OPTION");
   root["query"].skip();
-  const std::string body = view_text(text, "", {text.behind(relation.offset(), "AS"), text.end()});
+  const std::string body = view_text(text, "", layout.query);
   const bool temporary = text.is_temporary(relation) || names_temporary(body, text.schema());
   if (temporary && !text.is_temporary(relation) && relation["schemaname"])
     stop("42P16", "cannot create temporary relation in non-temporary schema");
-  std::string name = text.new_name(relation, bool{root["replace"]});
+  std::string name = text.new_name(sql::ObjectKind::view, relation, bool{root["replace"]});
   if (temporary) name = temporary_name(relation["relname"].text());
-  if (root["replace"] && has_other_case(text.schema(), name)) name = unused_spelling(text.schema(), name);
+  if (root["replace"] && has_other_case(text.schema(), name) && !temporary)
+    name = text.new_name(text.new_identity(sql::ObjectKind::view, relation["schemaname"].text(), relation["relname"].text()));
   const std::string head = (temporary ? "CREATE TEMP VIEW " : "CREATE VIEW ") + plain_name(name) + column_list(root["aliases"]);
   std::string sql = sql::as_ordinary_view(head + body);
   std::vector<std::string> after = option_statements(root["options"], name, text.schema());
@@ -161,10 +171,7 @@ Command create_as(const Text& text, const Node& root) {
   const Node& into = root["into"];
   if (!root["query"].is("SelectStmt")) unsupported("CREATE TABLE ... AS EXECUTE");
   root["query"].skip();
-  Part query{text.find(into["rel"].offset(), "AS") + 1, text.end()};
-  const size_t end = text.token_at(query.end), with = end - (into["skipData"] ? 3 : 2);
-  if (text.word(text.tokens()[with].offset) == "with" && text.word(text.tokens()[end - 1].offset) == "data")
-    query.end = text.tokens()[with].offset;
+  const Part query = CommandLayout::of(text).query;
   const bool is_table = root["objtype"].text() != "OBJECT_MATVIEW";
   CreateAsCommand table = table_of_query(text, into, text.words(query), bool{root["if_not_exists"]}, is_table);
   if (is_table) return table;
@@ -175,10 +182,8 @@ Command create_as(const Text& text, const Node& root) {
 }
 
 Command select_into(const Text& text, const Node& into) {
-  const size_t name = into["rel"].offset();
-  size_t word = text.token_at(name);
-  while (word > 0 && text.word(text.tokens()[word].offset) != "into") --word;
-  return table_of_query(text, into, text.text({0, text.tokens()[word].offset}) + text.text({text.behind_name(name), text.end()}));
+  const Part clause = text.into_clause(into);
+  return table_of_query(text, into, text.text({0, clause.begin}) + text.text({clause.end, text.end()}));
 }
 
 }  // namespace ddb::pg::define

@@ -2,10 +2,10 @@
 
 #include "pg/define/command_readers.hpp"
 #include "pg/define/definition.hpp"
-#include "pg/translate/command_words.hpp"
+#include "pg/parse/layout.hpp"
 #include "pg/type/extensions.hpp"
 #include "sql/access/password.hpp"
-#include "sql/access/statement.hpp"
+#include "sql/parse/access_statement.hpp"
 #include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg::commands {
@@ -27,8 +27,8 @@ std::string database_option(const Node& node, std::string_view name) {
   return {};
 }
 
-/// The locale that would order the texts, unless it orders by bytes, as ddb does. Users choose ICU for its order, so it is
-/// refused. Nearly every dump names a locale of libc that its server has inherited, and must still load.
+/// The locale that would order the texts, unless it orders by bytes, as ddb does. Nearly every dump names one that its
+/// server has inherited, and must still load.
 std::string ignored_locale(const Node& node, const Reading& reading) {
   const std::string provider = sql::to_lower(database_option(node, "locale_provider"));
   const bool is_icu = provider == "icu" || !database_option(node, "icu_locale").empty();
@@ -36,8 +36,7 @@ std::string ignored_locale(const Node& node, const Reading& reading) {
   if (locale.empty()) locale = database_option(node, "locale");
   const std::string name = sql::to_lower(locale);
   if (provider == "builtin" || name.empty() || name == "c" || name == "posix" || name.starts_with("c.")) return {};
-  if (is_icu || reading.strict)
-    unsupported("a database with the locale " + locale, "leave the locale out, and give columns a COLLATE");
+  if (reading.strict) unsupported("a database with the locale " + locale, "leave the locale out, and give columns a COLLATE");
   return locale;
 }
 
@@ -81,17 +80,9 @@ Command create_schema(const Node& node, const Reading& reading) {
                     .conditional = says(node, "if_not_exists"),
                     .owner = owner};
   if (out.names.front().empty()) unsupported("a schema that is called as the current user", "give it a name");
-  const Node& elements = node["schemaElts"];
-  elements.skip();
-  const DefinitionSource source = source_of(reading);
-  std::vector<size_t> begins;
-  for (size_t from = token_behind(reading.text, 0); const Node& element : elements) {
-    begins.push_back(source.find(from, element.is("GrantStmt") ? "GRANT" : "CREATE"));
-    from = source.find(begins.back(), element["grant_option"] ? "OPTION" : "TO");  // CREATE is a right, too
-    if (!element.is("GrantStmt")) from = token_behind(reading.text, begins.back());
-  }
-  begins.push_back(reading.text.size());
-  for (size_t i = 0; i < elements.size(); ++i) out.elements.push_back(source.text({begins[i], begins[i + 1]}));
+  node["schemaElts"].skip();
+  const SourceText source{reading.text};
+  for (const Extent element : schema_elements(source)) out.elements.push_back(source.text(element));
   return out;
 }
 
@@ -105,7 +96,7 @@ Command create_extension(const Node& node, const Reading& reading) {
   node.skip();
   const std::string name = text_of(node, "extname");
   if (find_extension(name) == nullptr) unsupported("CREATE EXTENSION " + name);
-  const bool language = source_of(reading).find(0, "LANGUAGE") < reading.text.size();  // which has the same tree
+  const bool language = CommandLayout::of(SourceText{reading.text}).kind == "language";  // which has the same tree
   if (language && !node["if_not_exists"]) stop("42710", "extension \"" + name + "\" already exists");
   return ExtensionCommand{.names = {name}, .creates = true};
 }

@@ -7,6 +7,7 @@
 
 #include "pg/define/alter_table.hpp"
 #include "pg/define/definition_readers.hpp"
+#include "pg/parse/source_text.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::define {
@@ -42,22 +43,18 @@ Definition new_table(const Text& text, const Node& root) {
   if (root["partspec"] && root["partbound"]) no_such_partitions("a partition that has partitions");
   if (text.is_temporary(root["relation"])) no_such_partitions("partitioning a temporary table");
   root["partspec"].skip(), root["partbound"].skip();
-  const std::string name = text.new_name(root["relation"]);
+  const std::string name =
+      text.new_name(root["partbound"] ? sql::ObjectKind::partition : sql::ObjectKind::table, root["relation"]);
   return {.tag = "CREATE TABLE", .object = name, .created = name, .if_not_exists = bool{root["if_not_exists"]}};
 }
 
-std::optional<Definition::Step> changed_attribute(const Node& change, DefinitionSource::Part part,
-                                                  const DefinitionSource& source) {
+std::optional<Definition::Step> changed_attribute(const Node& change, const DefinitionSource& source) {
   using Kind = ChangeAttribute::Kind;
   const std::string_view kind = change["subtype"].text();
   const Node& column = change["def"];
   if (kind == "AT_DropColumn")
     return ChangeAttribute{Kind::drop, std::string{change["name"].text()}, {}, static_cast<bool>(change["missing_ok"])};
-  const size_t begin = column["typeName"].offset();
-  const size_t end =
-      std::min({part.end, source.find(begin, "COLLATE"), source.find(begin, "CASCADE"), source.find(begin, "RESTRICT")});
-  std::string type = source.text({begin, end});
-  type.resize(type.find_last_not_of(" \t\r\n") + 1);
+  const std::string type = source.text({column["typeName"].offset(), behind_type(source.statement(), column["typeName"])});
   if (kind == "AT_AddColumn") return ChangeAttribute{Kind::add, std::string{column["colname"].text()}, type};
   return ChangeAttribute{Kind::retype, std::string{change["name"].text()}, type};
 }
@@ -70,11 +67,8 @@ Definition written_policy(const Node& statement, const DefinitionSource& source)
                      .permissive = static_cast<bool>(statement["permissive"])};
   for (const Node& role : statement["roles"])
     policy.roles.emplace_back(role["roletype"].text() == "ROLESPEC_PUBLIC" ? "public" : role["rolename"].text());
-  const auto behind = [&](std::string_view word) {
-    return source.text(source.list_at(source.find(statement["table"].offset(), word)).at(0));
-  };
-  if (statement["qual"]) policy.visible = behind("USING");
-  if (statement["with_check"]) policy.check = behind("CHECK");
+  if (statement["qual"]) policy.visible = source.text(source.enclosed(statement["qual"]));
+  if (statement["with_check"]) policy.check = source.text(source.enclosed(statement["with_check"]));
   return {creates ? "CREATE POLICY" : "ALTER POLICY",
           source.existing(statement["table"]),
           {ChangePolicy{creates ? ChangePolicy::Kind::create : ChangePolicy::Kind::alter, std::move(policy)}}};
@@ -123,7 +117,7 @@ Definition partition_of(const Text& text, const Node& root) {
   return out;
 }
 
-std::optional<Definition::Step> own_step(const Text& text, const Node& root, const Node& change, Part part) {
+std::optional<Definition::Step> own_step(const Text& text, const Node& root, const Node& change) {
   const std::string_view kind = change["subtype"].text(), object = root["objtype"].text();
   if (const Node& given = change["def"]; kind == "AT_AlterConstraint" || given["indexname"]) {
     change.skip();
@@ -137,7 +131,7 @@ std::optional<Definition::Step> own_step(const Text& text, const Node& root, con
     return change.skip(), SwitchTrigger{std::string{change["name"].text()}, kind == "AT_DisableTrig"};
   if (object != "OBJECT_TYPE" && !kind.ends_with("RowSecurity") && !kind.ends_with("tachPartition")) return std::nullopt;
   change.skip();
-  if (object == "OBJECT_TYPE") return changed_attribute(change, part, text);
+  if (object == "OBJECT_TYPE") return changed_attribute(change, text);
   if (kind.ends_with("RowSecurity"))
     return SwitchRowSecurity{.of_force = kind.contains("Force"),
                              .on = kind == "AT_EnableRowSecurity" || kind == "AT_ForceRowSecurity"};

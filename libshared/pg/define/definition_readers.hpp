@@ -13,7 +13,7 @@ namespace ddb::pg::define {
 Definition partitioned_table(const Text& text, const Node& root, CreateCommand plain);
 Definition partition_of(const Text& text, const Node& root);
 /// One change of ALTER TABLE, INDEX or TYPE; nullopt: it is about neither partitions, row-level security nor attributes.
-std::optional<Definition::Step> own_step(const Text& text, const Node& root, const Node& change, Part part);
+std::optional<Definition::Step> own_step(const Text& text, const Node& root, const Node& change);
 /// CREATE, ALTER or DROP POLICY.
 Definition policy_definition(const Text& text, const Node& root);
 

@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <list>
+#include <ranges>
 
 #include "base/text.hpp"
 #include "pg/define/alter_table.hpp"
@@ -16,7 +16,8 @@
 #include "pg/define/table_elements.hpp"
 #include "pg/define/targets.hpp"
 #include "pg/define/trigger.hpp"
-#include "pg/translate/respelling.hpp"
+#include "pg/parse/layout.hpp"
+#include "pg/parse/respelling.hpp"
 #include "pg/translate/temporary_names.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -27,162 +28,123 @@ namespace {
 
 class Dialect {
  public:
-  explicit Dialect(const Text& text) : text_{text} {}
+  explicit Dialect(const Text& text) : text_{text}, head_{CommandLayout::of(text)} {}
 
   std::optional<Command> read() {
-    if (accept("alter")) return accept("table") ? alter() : std::nullopt;
-    if (!accept("create")) return std::nullopt;
-    const bool temporary = accept("temp") || accept("temporary");
-    if (accept("table"))
-      if (auto made = table(temporary)) return made;
-    if (!is(at_, "trigger")) return of_query();
+    if (head_.title == "ALTER TABLE") return alter();
+    if (head_.verb != "create") return std::nullopt;
+    if (head_.title == "CREATE TABLE" || (head_.is_temporary && head_.kind == "table"))
+      if (auto made = table()) return made;
+    if (head_.kind != "trigger") return of_query();
     const auto trigger = trigger_text(Parsed{text_.words({0, text_.end()}), text_}.text());
     return trigger ? std::optional<Command>{CreateCommand{.sql = *trigger}} : std::nullopt;
   }
 
  private:
-  size_t offset(size_t token) const { return text_.tokens()[token].offset; }
-  bool is(size_t token, std::string_view word) const { return text_.word(offset(token)) == word; }
-  bool accept(std::string_view word) { return is(at_, word) && ++at_ > 0; }
-
-  /// Its schema, which may be empty, and its name.
-  std::pair<std::string, std::string> relation() {
-    const bool qualified = is(at_ + 1, ".");
-    at_ += qualified ? 3 : 1;
-    const std::string space = qualified ? text_.name_at(at_ - 3) : "";
-    return {space == "temp" ? "pg_temp" : space == "main" ? "public" : space, text_.name_at(at_ - 1)};
-  }
-
-  bool begins_constraint(size_t token) const {
-    static constexpr std::array<std::string_view, 5> words{"constraint", "primary", "unique", "check", "foreign"};
-    return std::ranges::count(words, text_.word(offset(token))) > 0;
-  }
-  /// Else the word belongs to a type: UNSIGNED BIG INT.
-  bool follows_type(size_t token) const {
-    static constexpr std::array<std::string_view, 7> words{"as", "generated", "default", "not", "null", "references", "collate"};
-    return begins_constraint(token) || std::ranges::count(words, text_.word(offset(token))) > 0;
+  /// The schema that the statement gives its relation; empty: none.
+  std::string space() const {
+    const std::string& said = head_.object.schema;
+    return said == "temp" ? "pg_temp" : said == "main" ? "public" : said;
   }
 
   /// SQLite takes it as it is, but for an expression with a cast.
   std::string passed(Part part) const {
     sql::Edits edits{text_.statement()};
-    for (size_t i = text_.token_at(part.begin); offset(i) < part.end; i = text_.next_outside(i)) {
-      const std::span inside{&text_.tokens()[i], text_.next_outside(i) - i};
-      if (!is(i, "(") || std::ranges::count(inside, Form::cast, &Token::form) == 0) continue;
-      const std::string said = "SELECT " + text_.text({offset(i), inside.back().end()});
+    for (const Part inner : text_.parentheses_in(part)) {
+      if (!text_.has_cast(inner)) continue;
+      const std::string said = "SELECT " + text_.text(inner);
       const Parsed value{respelled_tokens(said, text_.schema()).apply(), text_};
-      edits.replace(offset(i), inside.back().end(), "(" + stored_condition(sole_expression(value), {}) + ")");
+      edits.replace(inner.begin, inner.end, "(" + stored_condition(sole_expression(value), {}) + ")");
     }
     return must(in_sqlite(trimmed(edits.apply(part.begin, std::max(part.begin, part.end)))));
   }
 
-  /// The token behind GENERATED ALWAYS AS (...), unless it is STORED.
-  std::optional<size_t> behind_virtual(size_t first, size_t last) const {
-    for (size_t i = first; i + 3 < last; i = text_.next_outside(i)) {
-      if (!is(i, "generated") || !is(i + 1, "always") || !is(i + 2, "as") || !is(i + 3, "(")) continue;
-      if (const size_t behind = text_.next_outside(i + 3); !is(behind, "stored")) return behind;
-    }
-    return std::nullopt;
-  }
-
   Element element(Part part) {
-    const size_t first = text_.token_at(part.begin), last = text_.token_at(part.end);
-    std::vector<size_t> ends;
-    for (size_t end = text_.next_outside(first); end < last; ends.push_back(end)) end = text_.next_outside(end);
+    const ElementLayout said = ElementLayout::of(text_, part);
     // SQLite reserves fewer words.
-    const std::string head =
-        "CREATE TABLE t (" + (begins_constraint(first) ? text_.word(part.begin) : sql::quote_name(text_.name_at(first)));
-    // PostgreSQL 18 has virtual columns too. The grammar reads one as STORED, so that its expression is translated.
-    const auto cut = behind_virtual(first, last);
-    const size_t resume = cut ? *cut + (is(*cut, "virtual") ? 1 : 0) : SIZE_MAX;
-    for (auto end = ends.rbegin(); end != ends.rend(); ++end) {
-      const bool is_virtual = *end >= resume;
-      std::string body = text_.text({offset(first + 1), offset(is_virtual ? *cut : *end)});
-      if (is_virtual) body.append(" STORED ").append(text_.text({offset(resume), offset(*end)}));
+    const std::string head = "CREATE TABLE t (" + (said.is_constraint ? text_.word(part.begin) : sql::quote_name(said.name));
+    for (const auto& [end, ends_type] : std::views::reverse(said.cuts)) {
+      // PostgreSQL 18 has virtual columns too. The grammar reads one as STORED, so that its expression is translated.
+      const bool is_virtual = end >= said.storage.end;
+      std::string body = text_.text({said.body, is_virtual ? said.storage.begin : end});
+      if (is_virtual) body.append(" STORED ").append(text_.text({said.storage.end, end}));
       const Parsed& parsed = parsed_.emplace_back(fmt::format("{} {})", head, body), text_);
       const Node* const node = parsed ? &parsed.root()["tableElts"].at(0) : nullptr;
       if (node == nullptr) parsed_.pop_back();
-      else if (*end < last && node->is("ColumnDef") && !(*node)["constraints"] && !follows_type(*end)) break;
-      else return {&parsed.text(), node, passed({offset(*end), part.end}), is_virtual};
+      else if (!ends_type && node->is("ColumnDef") && !(*node)["constraints"]) break;
+      else return {&parsed.text(), node, passed({end, part.end}), is_virtual};
     }
     return {.rest = passed(part)};
   }
 
-  std::optional<Command> table(bool temporary) {
-    const bool conditional = is(at_, "if") && is(at_ + 1, "not");
-    at_ += conditional ? 3 : 0;
-    const auto [space, called] = relation();
-    const size_t close = text_.next_outside(at_) - 1;
-    if (!is(at_, "(") || !is(close, ")") || is(close - 1, ",") || is(close + 1, "as")) return std::nullopt;
-    temporary = temporary || space == "pg_temp";
+  std::optional<Command> table() {
+    const TableLayout said = TableLayout::of(text_, head_);
+    if (!said.has_list) return std::nullopt;
+    const bool temporary = head_.is_temporary || space() == "pg_temp";
     std::vector<Element> elements;
-    for (const Part part : text_.list_at(offset(at_))) elements.push_back(element(part));
-    const bool is_strict = is(close + 1, "strict") || is(close + 4, "strict");  // before or after WITHOUT ROWID
-    const NewTable made{text_.new_name(space, called, temporary), temporary, conditional,
-                        text_.words({offset(close + 1), text_.end()}), is_strict};
+    for (const Part part : said.elements) elements.push_back(element(part));
+    const auto identity = text_.new_identity(sql::ObjectKind::unstated, temporary ? "" : space(), head_.object.name);
+    const std::string name = temporary ? temporary_name(identity.name)
+                                       : text_.reading().state(sql::stored_name_of(text_.schema(), identity.place()), identity);
+    const NewTable made{name, temporary, head_.is_conditional, text_.words(said.options), said.is_strict};
     return create_table(text_, made, elements);
   }
 
   /// A view, or CREATE TABLE ... AS. Their readers take the query from the text, so another stands in for it in the tree.
   std::optional<Command> of_query() const {
-    const size_t query = text_.behind(0, "AS");
-    if (query >= text_.end()) return std::nullopt;
-    const Parsed head{text_.text({0, query}) + " SELECT", text_};
+    const Part query = head_.query;
+    if (query.empty()) return std::nullopt;
+    const Parsed head{text_.text({0, query.begin}) + " SELECT " + text_.text({query.end, text_.end()}), text_};
     if (head && head.root().is("ViewStmt")) return create_view(text_, head.root());
     if (head && head.root().is("CreateTableAsStmt")) return create_as(text_, head.root());
-    if (!is(at_, "view")) return std::nullopt;
-    const std::string words = with_temporary_names(text_.words({0, text_.find(0, "AS")}), text_.reading());  // IF NOT EXISTS
-    return CreateCommand{.sql = view_text(text_, words, {query, text_.end()})};
+    if (head_.kind != "view") return std::nullopt;
+    const std::string words = with_temporary_names(text_.words({0, head_.head_end}), text_.reading());  // IF NOT EXISTS
+    return CreateCommand{.sql = view_text(text_, words, {query.begin, text_.end()})};
   }
 
   std::optional<Command> alter() {
-    const bool conditional = is(at_, "if") && is(at_ + 1, "exists");
-    at_ += conditional ? 2 : 0;
-    accept("only");
-    const auto [space, called] = relation();
-    if (skips_relation(space, called, conditional, text_.reading())) return NoCommand{"ALTER TABLE"};
-    TableChanges changes{text_.schema(), text_.existing(space, called), conditional};
-    const std::vector<Part> parts = text_.items(offset(at_));
+    using Verb = ActionLayout::Verb;
+    if (skips_relation(space(), head_.object.name, head_.is_conditional, text_.reading())) return NoCommand{"ALTER TABLE"};
+    TableChanges changes{text_.schema(), text_.existing(space(), head_.object.name), head_.is_conditional};
+    const std::vector<Part> parts = text_.items(head_.object.end);
     if (parts.empty() || parts.back().end < text_.end()) return std::nullopt;
     for (const Part part : parts) {
-      at_ = text_.token_at(part.begin);
+      const ActionLayout action = ActionLayout::of(text_, part);
       const Parsed whole{"ALTER TABLE t " + text_.text(part), text_};
       if (whole && whole.root().is("AlterTableStmt")) {
         changes.change(whole.text(), whole.root()["cmds"].at(0), {whole.text().tokens()[3].offset, whole.text().end()});
-      } else if (is(at_, "update") && is(at_ + 1, "expressions") && offset(at_ + 2) >= part.end) {
+      } else if (action.verb == Verb::update_expressions) {
         changes.update_expressions();
-      } else if (is(at_, "rename") && is(at_ + 1, "to") && offset(at_ + 3) >= part.end) {
-        changes.pass("RENAME TO " + plain_name(beside(text_.schema(), changes.table.name, text_.name_at(at_ + 2))));
-      } else if (!accept("add")) {
+      } else if (action.verb == Verb::rename_table) {
+        changes.pass("RENAME TO " +
+                     plain_name(beside(text_.schema(), changes.table.name, text_.name_at(text_.token_at(action.operand.begin)))));
+      } else if (action.verb == Verb::other) {
         changes.pass(text_.words(part));
       } else {
-        add(changes, part.end);
+        add(changes, action.operand, action.is_conditional);
       }
     }
     return changes.take();
   }
 
-  void add(TableChanges& changes, size_t end) {
-    accept("column");
-    const bool if_not_exists = is(at_, "if") && is(at_ + 1, "not");
-    at_ += if_not_exists ? 3 : 0;
-    const Element added = element({offset(at_), end});
+  void add(TableChanges& changes, Part whole, bool if_not_exists) {
+    const Element added = element(whole);
     if (added.node != nullptr) return changes.add(added, if_not_exists);
-    const size_t unique = is(at_, "constraint") ? at_ + 2 : at_;
-    if (is(unique, "unique") && is(unique + 1, "(")) {  // (a COLLATE nocase)
-      Unique key{.name = unique > at_ ? text_.name_at(at_ + 1) : ""};
-      for (const Part part : text_.list_at(offset(unique))) {
+    const ElementLayout said = ElementLayout::of(text_, whole);
+    if (!said.unique_keys.empty()) {  // (a COLLATE nocase)
+      Unique key{.name = said.name};
+      for (const Part part : said.unique_keys) {
         key.columns.push_back(text_.name_at(text_.token_at(part.begin)));
         append(key.written, passed(part));
       }
       return changes.add(key);
     }
-    if (!if_not_exists || changes.table.find_column(text_.name_at(at_)) == nullptr)
-      changes.pass((begins_constraint(at_) ? "ADD " : "ADD COLUMN ") + added.rest).adds_column = !begins_constraint(at_);
+    if (!if_not_exists || changes.table.find_column(said.name) == nullptr)
+      changes.pass((said.is_constraint ? "ADD " : "ADD COLUMN ") + added.rest).adds_column = !said.is_constraint;
   }
 
   const Text& text_;
-  size_t at_ = 0;  // token
+  const CommandLayout head_;
   std::list<Parsed> parsed_;
 };
 

@@ -8,6 +8,8 @@
 #include "pg/define/column_default.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/stored_expression.hpp"
+#include "pg/parse/folding.hpp"
+#include "pg/parse/source_text.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/domains.hpp"
 #include "sql/schema/alter_table.hpp"
@@ -43,13 +45,13 @@ DomainRules DomainRules::of(const sql::Schema& schema, const sql::Column& column
   for (const sql::SchemaObject* const object : domains.own) {
     const Domain one = Domain::of(*object).value();
     for (const Domain::Clause& clause : one.clauses()) {
-      const auto words = [&] { return without_comments(one.expression(clause, column.name)); };
+      const auto words = [&] { return with_single_spaces(one.expression(clause, column.name)); };
       if (clause.kind == "CONSTR_NOTNULL") out.not_null = true;
       if (clause.kind == "CONSTR_DEFAULT") out.default_words = words();
       if (clause.kind != "CONSTR_CHECK") continue;
       const std::string enclosed = words();
-      const Tokens tokens = scan(enclosed);
-      out.checks.push_back({clause.name, std::string{tokens.cut(1, tokens.next_outside(0) - 1)}});
+      const SourceText source{enclosed};
+      out.checks.push_back({clause.name, source.text(source.list_at(0).at(0))});
     }
   }
   return out;

@@ -7,7 +7,7 @@
 
 #include "pg/define/refusals.hpp"
 #include "pg/define/targets.hpp"
-#include "pg/parse/scan.hpp"
+#include "pg/parse/source_text.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/type/name_resolver.hpp"
 #include "pg/type/namespaces.hpp"
@@ -148,7 +148,8 @@ SqlResult<std::optional<std::string>> without_database_names(const Node& root, c
     std::vector<size_t> offsets;
     find_database_names(root, reading, offsets);
     if (offsets.empty()) return std::nullopt;
-    const Tokens tokens = scan(reading.text);
+    const SourceText source{reading.text};
+    const Tokens& tokens = source.tokens();
     std::string text{reading.text};
     for (const size_t offset : offsets) {
       const size_t point = tokens.index_at(offset) + 1, size = tokens[point].end() - offset;

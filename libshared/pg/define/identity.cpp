@@ -52,7 +52,7 @@ void TableChanges::change_default(const Text& text, const Node& node, Part part)
     end_numbering(with_own_sequence(schema_, table));
   }
   if (!node["def"]) return set_default(name, "");
-  const Expression given{text, node["def"], {text.behind(part.begin, "DEFAULT"), part.end}};
+  const Expression given{text, node["def"], {text.begin_of(node["def"]), part.end}};
   const std::string value = default_value(given, column == nullptr ? "" : std::string{declaration_of(table, *column)});
   if (is_key && sql::DefaultLiteral::decode(value).kind != sql::DefaultLiteral::Kind::null) {  // SQLite would ignore it
     const std::string drawn = sql::drawn_by({.name = name, .type = {}, .default_sql = value, .missing = {}});

@@ -7,13 +7,14 @@
 #include <set>
 
 #include "pg/define/names.hpp"
-#include "pg/parse/scan.hpp"
+#include "pg/parse/folding.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/utf8.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -78,14 +79,19 @@ class LongNames {
     add(table.name + "_pkey", table.name);
     for (const sql::NamedConstraint& one : sql::named_constraints(table, sql::foreign_keys(schema_, table)))
       add(one.name, table.name);
-    for (size_t i = 0; i < s.tokens.size(); ++i)
-      if (s.is(i, "CONSTRAINT")) add(s.name(i + 1));
+    for (const size_t name : descriptor_of(table).constraint_names) add(s.name(name));
   }
 
   const sql::Schema& schema_;
   std::set<std::string> known_;
   std::map<std::string, std::set<std::string>> wholes_;  // by their short forms
 };
+
+bool names_constraint(const Node& node) {
+  return node.is("ConstraintsSetStmt") || node.peek("conname") || node.peek("subtype").text().ends_with("Constraint") ||
+         node.peek("renameType").text() == "OBJECT_TABCONSTRAINT" || node.peek("objtype").text() == "OBJECT_TABCONSTRAINT" ||
+         std::ranges::any_of(node, names_constraint);
+}
 
 /// Spares most statements their tokens.
 bool may_have_long_name(std::string_view text) {
@@ -113,26 +119,16 @@ std::string cut_generated_name(const sql::Schema& schema, std::string_view table
   }));
 }
 
-std::optional<std::string> with_known_lengths(const Reading& reading) {
+std::optional<std::string> with_known_lengths(const Node& root, const Reading& reading) {
   if (!may_have_long_name(reading.text)) return std::nullopt;
-  const Tokens tokens = scan(reading.text);
   const bool has_variables = reading.variables != nullptr && is_query(reading.text);  // whose names and offsets have to stay
-  bool names_constraint = false;
-  for (size_t i = 0; i < tokens.last(); ++i) names_constraint |= tokens.is_any(i, {"CONSTRAINT", "CONSTRAINTS"});
   std::optional<LongNames> names;
-  sql::Edits edits{reading.text};
-  for (size_t i = 0; i < tokens.last(); ++i) {
-    if (!tokens.is_name(i) || tokens[i].size < cut_name_min) continue;
-    if (!names) names.emplace(reading.schema, names_constraint);
-    const std::string name = tokens[i].kind == sql::TokenKind::word ? sql::to_lower(tokens.text(i)) : tokens.name(i);
+  std::string text = with_fitted_names(reading.text, cut_name_min, [&](const std::string& name) {
+    if (!names) names.emplace(reading.schema, names_constraint(root));
     const std::string_view meant = names->meant_by(name, reading.strict && !has_variables);
-    if (meant == name || (has_variables && meant.size() > name.size())) continue;
-    const bool is_word = tokens[i].kind == sql::TokenKind::word && meant.size() < name.size();
-    std::string written = is_word ? std::string{meant} : sql::quote_name(meant);
-    written.resize(std::max<size_t>(written.size(), tokens[i].size), ' ');
-    edits.replace(tokens[i].offset, tokens[i].end(), std::move(written));
-  }
-  return edits.empty() ? std::nullopt : std::optional{edits.apply()};
+    return has_variables && meant.size() > name.size() ? name : std::string{meant};
+  });
+  return text == reading.text ? std::nullopt : std::optional{std::move(text)};
 }
 
 }  // namespace ddb::pg

@@ -11,7 +11,7 @@ namespace ddb::pg {
 
 /// The text with each name that the schema lacks replaced by its other form, if the schema has exactly one. Under ddb.strict all
 /// other long names are cut. nullopt: nothing changes, which is also the result for a text that this has returned.
-std::optional<std::string> with_known_lengths(const Reading& reading);
+std::optional<std::string> with_known_lengths(const Node& root, const Reading& reading);
 
 /// The free stored name that PostgreSQL would make up in place of `usual`, which is table_columns_label; empty: that fits 63 bytes.
 std::string cut_generated_name(const sql::Schema& schema, std::string_view table, const std::string& usual,

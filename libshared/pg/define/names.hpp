@@ -36,13 +36,6 @@ std::string free_name(const std::string& usual, const auto& is_taken) {
   return name;
 }
 
-/// What the column of this CREATE TABLE is generated from, with its parentheses.
-inline sql::TokenSpan generation_span(const sql::ParsedStatement& create, const std::string& column) {
-  const sql::TokenSpan whole = sql::column_definition(create, column);
-  const size_t open = sql::find_word(create, whole, "AS") + 1;
-  return {open, sql::skip_parentheses(create, open, whole.last)};
-}
-
 /// What a foreign key does ON DELETE or ON UPDATE, by its letter in the grammar and in pg_constraint.
 constexpr std::string_view action_words(char letter) {
   return letter == 'c'   ? "CASCADE"
@@ -57,17 +50,10 @@ inline std::string qualified_name(const sql::Schema& schema, std::string_view st
   return shown_place(place_of(schema, stored), true);
 }
 
-inline bool speaks_of(std::string_view sql, std::string_view name) {
-  const sql::ParsedStatement s = sql::parse_statement(sql);
-  for (size_t i = 0; i < s.tokens.size(); ++i)
-    if (s.is_name(i) && sql::same_name(s.name(i), name)) return true;
-  return false;
-}
-
 /// A stored CREATE INDEX with another name.
 inline std::string with_index_name(std::string create, std::string_view name) {
   const sql::ParsedStatement s = sql::parse_statement(create);
-  const sql::Token old = s.tokens[sql::find_word(s, {0, s.tokens.size()}, "ON") - 1];
+  const sql::Token old = s.tokens[s.head.name.last - 1];
   return create.replace(old.offset, old.size, sql::quote_name(name));
 }
 

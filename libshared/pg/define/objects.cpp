@@ -130,10 +130,11 @@ std::optional<Command> rename_or_move(const Text& text, const Node& root) {
                      : kind == "MATVIEW" && has_relation(text.schema(), name) && find_query(text.schema(), name) == nullptr)
     stop("42809", fmt::format("\"{}\" is not a {}view", name, kind == "VIEW" ? "" : "materialized "));
   if (moves && has_temporary(text.schema(), name)) stop("0A000", "cannot move objects into or out of temporary schemas");
+  const Place place = place_of(text.schema(), name);
+  const sql::ObjectKind kept = view != nullptr ? view->kind() : sql::ObjectKind::unstated;
   const std::string wanted =
-      unused_spelling(text.schema(), moves ? text.new_name(root["newschema"].text(), place_of(text.schema(), name).name, false)
-                                           : beside(text.schema(), name, root["newname"].text()));
-  text.reading().state_schema(wanted, place_of(text.schema(), moves ? wanted : name).schema);
+      text.new_name(moves ? text.new_identity(kept, root["newschema"].text(), place.name)
+                          : sql::ObjectIdentity{kept, std::string{place.schema}, std::string{root["newname"].text()}});
   if (moves && wanted == name) return NoCommand{tag};
   if (kind == "VIEW" || (kind == "TABLE" && view != nullptr)) return as_command({tag, name, {RenameObject{wanted}}, conditional});
   if (kind == "INDEX" && text.schema().find_table_of_index(name) == nullptr)

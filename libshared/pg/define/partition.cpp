@@ -12,6 +12,7 @@
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/schema/alter_table.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg {
@@ -25,20 +26,6 @@ std::string any_of_conditions(std::span<const std::string> conditions) {
   if (conditions.size() < 2) return conditions.empty() ? "0" : conditions.front();
   const size_t half = conditions.size() / 2;
   return "(" + any_of_conditions(conditions.first(half)) + " OR " + any_of_conditions(conditions.subspan(half)) + ")";
-}
-
-/// The list that begins at token `open`, which is moved behind it.
-std::vector<BoundValue> bound_values(const sql::ParsedStatement& s, size_t& open) {
-  std::vector<BoundValue> out;
-  const size_t behind = sql::skip_parentheses(s, open, s.tokens.size());
-  for (size_t i = open + 1; i + 1 < behind; i += 2) {
-    if (s.is(i, "MINVALUE")) out.push_back({BoundValue::Kind::minimum});
-    else if (s.is(i, "MAXVALUE")) out.push_back({BoundValue::Kind::maximum});
-    else if (s.is(i, "NULL")) out.push_back({BoundValue::Kind::null});
-    else out.push_back({.text = s.is(i, "true") ? "1" : s.is(i, "false") ? "0" : s.name(i)});
-  }
-  open = behind;
-  return out;
 }
 
 bool can_be_key(const DeclaredType& type, bool list) {
@@ -73,16 +60,7 @@ std::optional<Partition> Partition::find(const sql::Schema& schema, std::string_
   return view == nullptr ? std::nullopt : of(*view);
 }
 
-PartitionBound Partition::bound() const {
-  const sql::ParsedStatement s = sql::parse_statement(words);
-  PartitionBound out;
-  size_t open = 3;
-  if (s.is(2, "IN")) out.listed = bound_values(s, open);
-  if (!s.is(2, "FROM")) return out;
-  out.from = bound_values(s, open);
-  out.to = bound_values(s, ++open);
-  return out;
-}
+PartitionBound Partition::bound() const { return PartitionBound::decode(words); }
 
 std::string Partition::create_text() const { return sql::PartitionDescriptor{parent, words, condition}.encode(name); }
 
@@ -100,11 +78,6 @@ std::vector<Partition> partitions_of(const sql::Schema& schema, std::string_view
 bool has_partitioned_tables(const sql::Schema& schema) {
   return std::ranges::any_of(schema.tables,
                              [](const auto& entry) { return descriptor_of(entry.second).partition_key.has_value(); });
-}
-
-bool serves_partitions(const sql::Table& table, sql::TokenSpan check) {
-  return std::ranges::any_of(descriptor_of(table).checks,
-                             [&](const auto& one) { return one.tokens.first == check.first && one.serves_partitions; });
 }
 
 Partitioning::Partitioning(const sql::Table& table, PartitionKey key) : table_{&table}, key_{std::move(key)} {
@@ -271,14 +244,18 @@ std::vector<std::string> Partitioning::statements() const {
   changed.condition = default_condition();
   out.push_back("DROP VIEW " + sql::quote_name(rest->name));
   out.push_back(changed.create_text());
-  const auto renew = [&](const std::string& drop, std::string create) {
-    if (const size_t at = create.find(rest->condition); at != std::string::npos)
-      out.insert(out.end(), {drop, create.replace(at, rest->condition.size(), changed.condition)});
-  };
-  for (const sql::Index& index : table_->indexes) renew("DROP INDEX " + sql::quote_name(index.name), index.sql);
-  const sql::ParsedStatement s = sql::parse_statement(table_->sql);
-  for (const auto& [check, text] : sql::named_constraints(*table_, {}))
-    renew(alter + " DROP CONSTRAINT " + sql::quote_name(check), fmt::format("{} ADD {}", alter, s.cut(text)));
+  for (const sql::Index& index : table_->indexes) {
+    if (!sql::own_condition(index.where, rest->condition)) continue;
+    out.push_back("DROP INDEX " + sql::quote_name(index.name));
+    out.emplace_back(index.sql).replace(descriptor_of(index).offsets.back(), rest->condition.size(), changed.condition);
+  }
+  for (const sql::TableDescriptor::Check& check : descriptor_of(*table_).checks) {
+    if (!check.partition || check.partition->condition != rest->condition) continue;
+    const std::string quoted = sql::quote_name(check.name);
+    const sql::PartitionCheck renewed{changed.condition, check.partition->expression};
+    out.push_back(fmt::format("{} DROP CONSTRAINT {}", alter, quoted));
+    out.push_back(fmt::format("{} ADD CONSTRAINT {} {}", alter, quoted, sql::with_validity(renewed.encode(), check.valid)));
+  }
   return out;
 }
 

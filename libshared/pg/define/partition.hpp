@@ -10,6 +10,7 @@
 
 #include "pg/type/error.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/schema_text/partition_bound.hpp"
 #include "sql/schema_text/partition_text.hpp"
 
 namespace ddb::pg {
@@ -21,21 +22,7 @@ struct PartitionKey : sql::PartitionColumns {
   std::string words() const;
 };
 
-/// Which rows a partition has. Without any values it is the default partition.
-struct PartitionBound {
-  struct Value {
-    enum class Kind : uint8_t { minimum, given, maximum, null };
-    Kind kind = Kind::given;
-    std::string text = {};  // as its column stores it
-
-    bool operator==(const Value&) const = default;
-  };
-  std::vector<Value> listed = {};
-  std::vector<Value> from = {};  // inclusive; one for each column of the key
-  std::vector<Value> to = {};    // exclusive
-
-  bool is_default() const { return listed.empty() && from.empty(); }
-};
+using sql::PartitionBound;
 
 struct Partition {
   uint64_t id = 0;  // of its view
@@ -59,8 +46,6 @@ struct Partition {
 /// In order of creation.
 std::vector<Partition> partitions_of(const sql::Schema& schema, std::string_view parent);
 bool has_partitioned_tables(const sql::Schema& schema);
-/// Whether the CHECK with these tokens belongs to the key or to a partition, and not to the table itself.
-bool serves_partitions(const sql::Table& table, sql::TokenSpan check);
 
 /// A partitioned table with its partitions, while some are added or removed. It refers to the schema.
 class Partitioning {

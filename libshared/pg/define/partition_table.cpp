@@ -13,10 +13,11 @@
 #include "pg/type/types.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
-#include "sql/parse/possible_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/create_text.hpp"
 #include "sql/schema_text/identities.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -76,17 +77,20 @@ std::string shared_columns(const sql::Schema& schema, const sql::Table& parent, 
     const size_t first = s.symbol(span.first - 1, ",") ? span.first - 1 : span.first;
     edits.replace(s.tokens[first - 1].end(), s.tokens[span.last - 1].end(), "");
   };
-  for (const auto& [name, text] : sql::named_constraints(parent, {})) {
-    if (serves_partitions(parent, text)) remove(text);
-    else if (s.is(text.first, "CHECK")) edits.insert(s.tokens[text.first].offset, "CONSTRAINT " + sql::quote_name(name) + " ");
+  const sql::TableDescriptor& declared = descriptor_of(parent);
+  const auto named = sql::named_constraints(parent, {});
+  for (size_t i = 0; i < named.size(); ++i) {
+    const auto& check = declared.checks[i];
+    if (check.serves_partitions) remove(check.tokens);
+    else if (check.name.empty())
+      edits.insert(s.tokens[check.body].offset, fmt::format("CONSTRAINT {} ", sql::quote_name(named[i].name)));
   }
   for (const sql::ForeignKey& key : sql::foreign_keys(schema, parent))
     if (!with_foreign_keys || !key.condition.empty()) remove(key.text);
-  size_t open = 0;
-  while (!s.symbol(open, "(")) ++open;
-  for (size_t i = open; i < s.tokens.size(); ++i)
-    if (s.is(i, "CONSTRAINT") && s.is(i + 2, "PRIMARY")) edits.replace(s.tokens[i].offset, s.tokens[i + 2].offset, "");
-  return edits.apply(s.tokens[open].end(), s.tokens[sql::skip_parentheses(s, open, s.tokens.size()) - 1].offset);
+  if (const auto& key = declared.primary_key(); !key.name.empty())
+    edits.replace(s.tokens[key.tokens.first].offset, s.tokens[key.body].offset, "");
+  const sql::TokenSpan elements = sql::element_list(s);
+  return edits.apply(s.tokens[elements.first - 1].end(), s.tokens[elements.last].offset);
 }
 
 std::string partition_text(const sql::Table& parent, const Partition& partition, std::string columns) {
@@ -99,10 +103,9 @@ std::string partition_text(const sql::Table& parent, const Partition& partition,
 /// The index under this name on that table, with another condition.
 std::string moved_index(std::string_view create, const std::string& name, const std::string& table, const std::string& where) {
   const sql::ParsedStatement s = sql::parse_statement(create);
-  const size_t on = sql::find_word(s, {0, s.tokens.size()}, "ON");
-  const size_t end = sql::find_word(s, {on, s.tokens.size()}, "WHERE");
-  return fmt::format("{} {} ON {} {}{}", s.cut({0, on - 1}), sql::quote_name(name), sql::quote_name(table), s.cut({on + 2, end}),
-                     where.empty() ? "" : " WHERE " + where);
+  const sql::TokenSpan keys = sql::element_list(s);
+  return fmt::format("{} {} ON {} {}{}", s.cut({0, s.head.name.last - 1}), sql::quote_name(name), sql::quote_name(table),
+                     s.cut({keys.first - 1, keys.last + 1}), where.empty() ? "" : " WHERE " + where);
 }
 
 std::vector<sql::Index> own_indexes(const sql::Table& parent, const Partition& partition) {
@@ -126,26 +129,23 @@ std::string copy_name(const sql::Table& parent, const sql::Index& index, const P
 }
 
 /// The first partitioned table below a node that has ONLY before it; empty: none.
-std::string parent_alone(const Node& node, const DefinitionSource& source) {
-  if (node["relname"] && !node["inh"]) {
-    const sql::Table* const table = source.schema().find_table(source.existing(node));
+std::string parent_alone(const Node& node, const Reading& reading) {
+  if (node.peek("relname") && !node.peek("inh") && node.member() != "typevar") {
+    const DefinitionSource source{reading.text, reading.schema, reading.path};
+    const sql::Table* const table =
+        reading.schema.find_table(source.existing(node.peek("schemaname").text(), node.peek("relname").text()));
     if (table != nullptr && PartitionKey::of(*table)) return table->name;
   }
   for (const Node& child : node)
-    if (std::string found = parent_alone(child, source); !found.empty()) return found;
+    if (std::string found = parent_alone(child, reading); !found.empty()) return found;
   return {};
 }
 
 }  // namespace
 
-SqlResult<void> reads_all_partitions(std::string_view statement, const sql::Schema& schema,
-                                     const std::optional<std::vector<std::string>>& path) {
-  if (!sql::may_name(statement, "ONLY")) return {};
-  const auto tree = Tree::of(statement);
-  if (!tree || tree->root().is("AlterTableStmt") || tree->root().is("RenameStmt") || tree->root().is("IndexStmt") ||
-      tree->root().is("LockStmt"))
-    return {};
-  const std::string table = parent_alone(tree->root(), {statement, schema, path});
+SqlResult<void> reads_all_partitions(const Node& root, const Reading& reading) {
+  if (root.is("AlterTableStmt") || root.is("RenameStmt") || root.is("IndexStmt") || root.is("LockStmt")) return {};
+  const std::string table = parent_alone(root, reading);
   if (table.empty()) return {};
   return refuse("0A000", "ONLY is not supported for partitioned table \"" + table + "\"", "leave it out, or name a partition");
 }
@@ -223,10 +223,9 @@ std::vector<std::string> drops_of_constraint(const sql::Table& parent, const Par
 
 std::string index_on_parent(std::string_view create, const Partition& partition) {
   const sql::ParsedStatement s = sql::parse_statement(create);
-  const size_t on = sql::find_word(s, {0, s.tokens.size()}, "ON");
-  const size_t where = sql::find_word(s, {on, s.tokens.size()}, "WHERE");
-  const std::string own = where < s.tokens.size() ? fmt::format(" AND ({})", s.cut({where + 1, s.tokens.size()})) : "";
-  return moved_index(create, s.name(on - 1), partition.parent, partition.mark(s.is(1, "UNIQUE")) + own);
+  const std::string where = sql::IndexDescriptor::decode(create).where,
+                    own = where.empty() ? "" : fmt::format(" AND ({})", where);
+  return moved_index(create, s.own_name(s.head.name), partition.parent, partition.mark(s.is(1, "UNIQUE")) + own);
 }
 
 SqlResult<std::vector<std::string>> constraint_on_parent(const sql::Table& parent, const Partition& partition,

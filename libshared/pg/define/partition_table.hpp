@@ -1,12 +1,13 @@
 // A partition as the table that clients take it for: with the columns and keys of its parent, and its own indexes and constraints.
 #pragma once
 
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "pg/define/partition.hpp"
+#include "pg/parse/tree.hpp"
+#include "pg/translate/reading.hpp"
 #include "pg/type/error.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/schema/alter_table.hpp"
@@ -18,9 +19,8 @@ void add_partition_tables(sql::Schema& schema);
 /// CREATE TABLE for the same, with the parent's foreign keys, then CREATE INDEX for its own indexes and copies of the parent's.
 std::vector<std::string> partition_as_table(const sql::Schema& schema, const Partition& partition);
 
-/// 0A000: a query or a change says ONLY of a partitioned table, which has no rows of its own in PostgreSQL. `path`: as DefinitionSource's.
-SqlResult<void> reads_all_partitions(std::string_view statement, const sql::Schema& schema,
-                                     const std::optional<std::vector<std::string>>& path);
+/// 0A000: a query or a change says ONLY of a partitioned table, which has no rows of its own in PostgreSQL.
+SqlResult<void> reads_all_partitions(const Node& root, const Reading& reading);
 
 /// Statements that remove its own indexes and constraints from the parent.
 std::vector<std::string> drops_for_partition(const sql::Schema& schema, const Partition& partition);

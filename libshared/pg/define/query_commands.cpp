@@ -1,7 +1,8 @@
 // COPY, cursors and prepared statements. A query within them stays a text, and is read when the command runs.
 #include "pg/define/command_readers.hpp"
+#include "pg/parse/layout.hpp"
+#include "pg/parse/parameters.hpp"
 #include "pg/query/tree/type_rules.hpp"
-#include "pg/translate/command_words.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/encoding.hpp"
 #include "pg/type/namespaces.hpp"
@@ -10,11 +11,9 @@ namespace ddb::pg::commands {
 
 namespace {
 
-/// What stands behind the first such keyword from token `first` on.
-std::string query_behind(std::string_view keyword, size_t first, const Node& node, const Reading& reading) {
+std::string inner_query(const Node& node, const Reading& reading) {
   node["query"].skip();
-  const size_t at = source_of(reading).find(token_behind(reading.text, 0, first), keyword);
-  return std::string{reading.text.substr(token_behind(reading.text, at))};
+  return std::string{reading.text.substr(CommandLayout::of(SourceText{reading.text}).query.begin)};
 }
 
 void take_truth(const Node& option, bool& out) {
@@ -83,7 +82,7 @@ Command declare(const Node& node, const Reading& reading) {
   const int64_t options = node["options"].number();
   if ((options & binary) != 0) unsupported("DECLARE ... BINARY");
   return DeclareCommand{.cursor = text_of(node, "portalname"),
-                        .query = query_behind("FOR", 2, node, reading),
+                        .query = inner_query(node, reading),
                         .hold = (options & hold) != 0,
                         .scrolls = (options & scroll) != 0};
 }
@@ -105,16 +104,11 @@ Command close(const Node& node, const Reading&) { return CloseCommand{text_of(no
 
 /// A parameter has the type below its domain, and each use checks it.
 std::string with_cast(const std::string& query, size_t parameter, const std::string& domain) {
-  const Tokens tokens = scan(query);
-  sql::Edits edits{query};
-  for (size_t i = 0; i < tokens.last(); ++i)
-    if (tokens.text(i) == fmt::format("${}", parameter))
-      edits.replace(tokens[i].offset, tokens[i].end(), fmt::format("(${}::{})", parameter, domain));
-  return edits.apply();
+  return with_parameters_as(query, [&](size_t n) { return n == parameter ? fmt::format("(${}::{})", n, domain) : ""; });
 }
 
 Command prepare(const Node& node, const Reading& reading) {
-  PrepareCommand out{.name = text_of(node, "name"), .types = {}, .text = query_behind("AS", 2, node, reading)};
+  PrepareCommand out{.name = text_of(node, "name"), .types = {}, .text = inner_query(node, reading)};
   for (const Node& type : node["argtypes"]) {
     type.skip();
     const std::string name = existing_name(type["names"], reading);

@@ -5,8 +5,8 @@
 
 #include "pg/define/command_readers.hpp"
 #include "pg/define/targets.hpp"
-#include "pg/translate/command_words.hpp"
-#include "pg/translate/respelling.hpp"
+#include "pg/parse/layout.hpp"
+#include "pg/parse/respelling.hpp"
 #include "pg/type/namespaces.hpp"
 
 namespace ddb::pg {
@@ -69,9 +69,9 @@ std::string schema_for_new(std::string_view space, const Reading& reading) {
   return std::string{space == "pg_temp" ? temporary_schema : space};
 }
 
-std::string created_name(std::string_view space, std::string_view name, const Reading& reading) {
+std::string created_name(sql::ObjectKind kind, std::string_view space, std::string_view name, const Reading& reading) {
   const std::string chosen = schema_for_new(space, reading);
-  return reading.state_schema(sql::stored_name_of(reading.schema, {chosen, name}), chosen);
+  return reading.state(sql::stored_name_of(reading.schema, {chosen, name}), {kind, chosen, std::string{name}});
 }
 
 std::string changed_name(const Node& node, const std::string& stored, const Reading& reading) {
@@ -81,11 +81,13 @@ std::string changed_name(const Node& node, const std::string& stored, const Read
   const std::string space = schema_for_new(node["newschema"] ? node["newschema"].text() : place.schema, reading);
   const Place wanted{space, node["newschema"] ? place.name : node["newname"].text()};
   const auto stored_name = reading.schema.find_routine(stored) != nullptr ? sql::stored_name_of_routine : sql::stored_name_of;
-  return reading.state_schema(stored_name(reading.schema, wanted), space);
+  const sql::SchemaObject* const object = reading.schema.find_object(stored);
+  const sql::ObjectKind kind = object != nullptr ? object->kind() : sql::ObjectKind::unstated;
+  return reading.state(stored_name(reading.schema, wanted), {kind, space, std::string{wanted.name}});
 }
 
-std::string created_name(const Node& names, const Reading& reading) {
-  return created_name(names.at(names.size() - 2).text(), names.back().text(), reading);
+std::string created_name(sql::ObjectKind kind, const Node& names, const Reading& reading) {
+  return created_name(kind, names.at(names.size() - 2).text(), names.back().text(), reading);
 }
 
 }  // namespace commands
@@ -121,17 +123,15 @@ SqlResult<std::shared_ptr<Statement>> respelled_command(const Reading& reading, 
        "lock",    "listen", "unlisten", "notify", "vacuum", "do",       "reindex", "grant",   "revoke"});
   static constexpr auto objects = std::to_array<std::string_view>(
       {"database", "schema", "extension", "type", "domain", "function", "procedure", "rule", "role", "user"});
-  const auto word = [&](size_t number) {
-    const sql::Token token = sql::Lexer{reading.text, token_behind(reading.text, 0, number)}.next();
-    return sql::to_lower(reading.text.substr(token.offset, token.size));
-  };
-  const std::string verb = word(0);
+  const SourceText source{reading.text};
+  const CommandLayout head = CommandLayout::of(source);
+  const std::string& verb = head.verb;
   const bool defines = verb == "create" || verb == "alter" || verb == "drop";
-  const bool own = defines ? std::ranges::count(objects, word(word(1) == "or" ? 3 : 1)) > 0 : std::ranges::count(verbs, verb) > 0;
+  const bool own = defines ? std::ranges::count(objects, head.kind) > 0 : std::ranges::count(verbs, verb) > 0;
   if (!defines && !own) return nullptr;
   if (const auto tree = respelled_tree(reading.text))
     if (auto read = command_statement(tree->root(), reading); !read || *read) return read;
-  if (!own || (verb == "reindex" && word(2).empty())) return nullptr;  // SQLite's has a name alone, or none
+  if (!own || (verb == "reindex" && source.at(2).empty())) return nullptr;  // SQLite's has a name alone, or none
   if (auto read = with_keywords_as_names(reading, refusal)) return read;
   return std::unexpected(refusal);
 }

@@ -14,8 +14,8 @@
 #include "pg/define/sequence.hpp"
 #include "pg/define/targets.hpp"
 #include "pg/define/trigger.hpp"
-#include "pg/translate/respelling.hpp"
-#include "pg/type/letters.hpp"
+#include "pg/parse/layout.hpp"
+#include "pg/parse/respelling.hpp"
 #include "sql/parse/rewriter.hpp"
 
 namespace ddb::pg {
@@ -48,37 +48,11 @@ std::optional<Command> command_of_tree(const Text& text, const Node& root) {
   return std::nullopt;
 }
 
-/// "CREATE FOREIGN DATA WRAPPER": the words before the object's name.
-std::string statement_name(const Text& text) {
-  constexpr std::string_view continuing = " access data default event foreign large or procedural replace search text trusted ",
-                             endings = " class family mapping view ";
-  std::string out = text.word(0);
-  const bool has_object = out == "create" || out == "alter" || out == "drop" || out == "import" || out == "security";
-  for (size_t i = 1; has_object; ++i) {
-    const std::string word = text.word(0, i);
-    out += " " + word;
-    if (!continuing.contains(" " + word + " ") && !endings.contains(" " + text.word(0, i + 1) + " ")) break;
-  }
-  return upper_letters(out);
-}
-
 std::optional<Command> read_tree(const Text& text, const Node& root, std::vector<std::string>& warnings) {
   auto command = command_of_tree(text, root);
   if (command) check_read(root);
   warnings = ignored_options(root);
   return command;
-}
-
-/// SQLite's `name`, [name] and == in PostgreSQL's words, whose grammar might take them for operators. Empty: there are none.
-std::string in_standard_spelling(const Text& text) {
-  sql::Edits edits{text.statement()};
-  for (size_t i = 0; i < text.tokens().size(); ++i) {
-    const Token& token = text.tokens()[i];
-    if (text.at(i) == "==") edits.replace(token.offset, token.end(), "= ");
-    if (token.kind == sql::TokenKind::quoted && !text.at(i).starts_with('"'))
-      edits.replace(token.offset, token.end(), sql::quote_name(text.name_at(i)));
-  }
-  return edits.empty() ? std::string{} : edits.apply();
 }
 
 /// Of a text that the grammar refuses with this error. SQLite reserves fewer words, so it may take the text with a name in quotes.
@@ -87,7 +61,7 @@ std::optional<Command> read_refused(const Text& text, const SqlError& error, std
   constexpr size_t depth_max = 16;
   if (auto command = in_dialect(text)) return command;
   sql::Edits edits = respelled_at(text.statement(), error);
-  if (edits.empty() && std::ranges::count(text.tokens(), Form::cast, &Token::form) > 0)  // so SQLite cannot take it as it is
+  if (edits.empty() && text.has_cast({0, text.end()}))  // so SQLite cannot take it as it is
     edits = respelled_tokens(text.statement(), text.schema());
   if (edits.empty() || depth == depth_max) return std::nullopt;
   const Parsed again{edits.apply(), text};
@@ -108,7 +82,7 @@ SqlResult<std::shared_ptr<Statement>> statement_of(const Reading& reading, const
     }
     // SQLite would call it a syntax error.
     if (!command && root != nullptr && !root->is("ExplainStmt") && !root->is("MergeStmt"))
-      unsupported(root->is("RenameStmt") ? statement_name(text) + " ... RENAME" : statement_name(text));
+      unsupported(CommandLayout::of(text).title + (root->is("RenameStmt") ? " ... RENAME" : ""));
     if (!command) return nullptr;
     auto statement = Statement::of_command(reading.text, *std::move(command));
     statement->warnings = std::move(warnings);

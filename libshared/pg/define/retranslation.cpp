@@ -16,10 +16,12 @@
 #include "pg/translate/binding.hpp"
 #include "pg/translate/expression_words.hpp"
 #include "pg/type/list_text.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema_text/create_text.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -51,8 +53,9 @@ class Retranslator {
       if (column.generated != sql::Generated::no) generated(column);
       else if (retyped_ == nullptr) default_of(column), key_of(column);
     }
-    for (const sql::NamedConstraint& one : sql::named_constraints(table_, {}))
-      if (is_own_check(one.name)) check(one);
+    const auto named = sql::named_constraints(table_, {});
+    for (size_t i = 0; i < named.size(); ++i)
+      if (is_own_check(named[i].name)) check(named[i], descriptor_of(table_).checks[i]);
     for (const sql::Index& one : table_.indexes)
       if (!one.sql.empty() && is_own_index(one.name)) index(one);
     return std::move(out_);
@@ -109,8 +112,7 @@ class Retranslator {
   }
 
   void generated(const sql::Column& column) {
-    const auto [open, behind] = generation_span(create_, column.name);
-    const std::string_view sql = create_.cut({open + 1, behind - 1});
+    const std::string_view sql = create_.cut(descriptor_of(table_).column(column.name).generation_tokens);
     const auto write = [&](const Expression& value, const sql::Table& table) {
       return stored_immutable(value, table, table.column(column.id));
     };
@@ -124,7 +126,11 @@ class Retranslator {
   /// Only one that always has the same value: others have been PostgreSQL's from the start, or are those of sequences and clocks.
   void default_of(const sql::Column& column) {
     const std::string& sql = column.default_sql;
-    if (sql::tokenize(sql).size() <= 3 || sql::source_of_default(sql) || !define::constant_value(sql)) return;
+    const sql::ParsedStatement s = sql::parse_statement(sql);
+    const sql::SyntaxNode* root = s.tree().root();
+    if (root != nullptr && root->is(sql::NodeKind::unary)) root = root->children.front();
+    if (root == nullptr || root->is(sql::NodeKind::literal) || root->is(sql::NodeKind::column)) return;
+    if (sql::source_of_default(sql) || !define::constant_value(sql)) return;
     const std::string words = shown_expression(sql, table_);
     try {
       const std::string now =
@@ -172,15 +178,15 @@ class Retranslator {
     }
   }
 
-  void check(const sql::NamedConstraint& one) {
-    const size_t open = sql::find_word(create_, one.text, "CHECK") + 1;
-    const std::string_view sql = create_.cut({open + 1, one.text.last - 1});
+  void check(const sql::NamedConstraint& one, const sql::TableDescriptor::Check& declared) {
+    const size_t open = declared.condition.first - 1;
+    const std::string_view sql = create_.cut(declared.condition);
     const auto now = again(sql, define::stored_condition);
     // t_a_check1 would become t_a_check while that is gone.
     const auto numbers_it = [&](const Retranslation& other) {
       return other.kind == "check" && one.name.starts_with(other.name.substr(0, other.name.find_last_not_of("0123456789") + 1));
     };
-    if (!now && (create_.is(one.text.first, "CONSTRAINT") || std::ranges::none_of(out_, numbers_it))) return;
+    if (!now && (!declared.name.empty() || std::ranges::none_of(out_, numbers_it))) return;
     const std::string name = sql::quote_name(one.name);
     const std::string_view opening =
         create_.text.substr(create_.tokens[open].offset, create_.tokens[open + 1].offset - create_.tokens[open].offset);

@@ -4,9 +4,8 @@
 #include "pg/define/definition.hpp"
 #include "pg/define/targets.hpp"
 #include "pg/parse/escaped_strings.hpp"
-#include "pg/parse/scan.hpp"
-#include "pg/translate/command_words.hpp"
-#include "pg/translate/folding.hpp"
+#include "pg/parse/folding.hpp"
+#include "pg/parse/layout.hpp"
 #include "pg/type/list_text.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/schema/twin_names.hpp"
@@ -50,7 +49,8 @@ Command create_routine(const Node& node, const Reading& reading) {
   sql::Edits edits{text};
   const Node& names = node[node.is("DefineStmt") ? "defnames" : "funcname"];
   const std::string space = schema_for_new(names.at(names.size() - 2).text(), reading);
-  const std::string name = reading.state_schema(sql::stored_name_of_routine(reading.schema, {space, names.back().text()}), space);
+  const std::string name = reading.state(sql::stored_name_of_routine(reading.schema, {space, names.back().text()}),
+                                         {sql::ObjectKind::routine, space, std::string{names.back().text()}});
   store_name(token_behind(text, 0, node["replace"] ? 4 : 2), name, reading, edits);
   fix_names(node[node.is("DefineStmt") ? "args" : "parameters"], reading, edits);
   const bool table = node["parameters"].back()["mode"].text() == "FUNC_PARAM_TABLE";  // whose type stands there only
@@ -82,9 +82,10 @@ Command grant_on_routines(const Node& node, const Reading& reading) {
   }
   if (views.empty()) return NoCommand{tag};
   const DefinitionSource source = source_of(reading);
-  const size_t on = source.find(0, "ON"), roles = source.find(on, node["is_grant"] ? "TO" : "FROM");
-  return AccessCommand{.sql = source.text({0, on}) + "ON FUNCTION " + views + " " + source.text({roles, reading.text.size()}),
-                       .tag = tag};
+  const Extent objects = granted_objects(source);
+  return AccessCommand{
+      .sql = source.text({0, objects.begin}) + "FUNCTION " + views + " " + source.text({objects.end, reading.text.size()}),
+      .tag = tag};
 }
 
 Command drop_routines(const Node& node, const Reading& reading) {
@@ -112,9 +113,8 @@ Command alter_routine(const Node& node, const Reading& reading) {
   node.skip();
   const std::string kind = object_of(node, "objtype");
   define::skips_object(node, node["func"], reading);
-  return as_command({"ALTER " + kind,
-                     sole_routine(node["func"], kind, reading),
-                     {AlterRoutine{routine_options(node["actions"], reading.text)}}});
+  return as_command(
+      {"ALTER " + kind, sole_routine(node["func"], kind, reading), {AlterRoutine{routine_options(node, reading.text)}}});
 }
 
 Command rename_routine(const Node& node, const Reading& reading) {
@@ -149,8 +149,8 @@ Command create_trigger(const Node& node, const Reading& reading) {
   sql::Edits edits{text};
   const size_t table = node["relation"].offset();
   store_name(table, existing_name(node["relation"], reading), reading, edits);
-  store_name(token_behind(text, source_of(reading).find(token_behind(text, table), "EXECUTE"), 2),
-             routine_name(node["funcname"], reading.schema, reading.path), reading, edits);
+  store_name(TriggerLayout::of(SourceText{text}).function.begin, routine_name(node["funcname"], reading.schema, reading.path),
+             reading, edits);
   fix_names(node["whenClause"], reading, edits, true);
   return RoutineCommand{must(TriggerCommand::read(edits.apply()))};
 }
@@ -168,14 +168,10 @@ Command create_rule(const Node& node, const Reading& reading) {
   for (const Node& statement : node["actions"])
     if (statement["returningList"]) unsupported("RETURNING in a rule", "use an INSTEAD OF trigger on a view");
   const std::string text = folded(reading.text);
-  const DefinitionSource source{text, reading.schema, reading.path};
-  const size_t table = node["relation"].offset(), action = source.find(table, "DO");
-  if (node["whereClause"]) out.condition = source.text({token_behind(text, source.find(table, "WHERE")), action});
-  if (!node["actions"]) return RoutineCommand{std::move(out)};
-  const size_t word = token_behind(text, action);
-  const size_t first = out.instead || source.find(word, "ALSO") == word ? token_behind(text, word) : word;
-  const std::string all = text[first] == '(' ? source.text({first + 1, source.behind_list(first) - 1}) : text.substr(first);
-  for (const std::string_view statement : split(all)) out.statements.emplace_back(statement);
+  const SourceText source{text};
+  const RuleLayout rule = RuleLayout::of(source);
+  out.condition = source.text(rule.condition);
+  for (const Extent step : rule.steps) out.statements.push_back(source.text(step));
   return RoutineCommand{std::move(out)};
 }
 

@@ -1,17 +1,18 @@
 #include "pg/define/routine_options.hpp"
 
-#include "pg/parse/scan.hpp"
+#include "pg/parse/source_text.hpp"
 
 namespace ddb::pg {
 
-std::vector<RoutineOption> routine_options(const Node& list, std::string_view statement) {
-  const Tokens tokens = scan(statement);
+std::vector<RoutineOption> routine_options(const Node& root, std::string_view statement) {
+  const Node& list = root[root.is("AlterFunctionStmt") ? "actions" : "options"];
+  const SourceText source{statement};
   std::vector<RoutineOption> out;
   for (size_t i = 0; i < list.size(); ++i) {
     const Node& option = list.at(i);
-    const size_t end = i + 1 < list.size() ? list.at(i + 1).offset() : options_end(statement, option.offset());
-    RoutineOption one{std::string{option["defname"].text()},
-                      std::string{tokens.cut(tokens.index_at(option.offset()), tokens.index_at(end))}, option.offset()};
+    const size_t end = i + 1 < list.size() ? list.at(i + 1).offset() : options_end(root, statement);
+    RoutineOption one{std::string{option["defname"].text()}, std::string{source.trimmed_text({option.offset(), end})},
+                      option.offset()};
     if (one.name == "set") one.name += " " + sql::to_lower(option["arg"]["name"].text());
     if (option["arg"]["kind"].text().starts_with("VAR_RESET")) one.text.clear();
     out.push_back(std::move(one));
@@ -19,11 +20,13 @@ std::vector<RoutineOption> routine_options(const Node& list, std::string_view st
   return out;
 }
 
-size_t options_end(std::string_view statement, size_t offset) {
-  const Tokens tokens = scan(statement);
-  size_t at = tokens.index_at(offset);
-  while (at < tokens.last() && !tokens.is_any(at, {"RETURN", "RESTRICT", ";"})) at = tokens.next_outside(at);
-  return tokens[at].offset;
+size_t options_end(const Node& root, std::string_view statement) {
+  const SourceText source{statement};
+  const size_t end = root["sql_body"] ? source.begin_of(root["sql_body"]) : source.end();
+  const size_t last = source.token_at(end) - 1, word = source.tokens()[last].offset;
+  // The tree leaves out a closing RESTRICT, but has a value that is called so.
+  const bool is_noise = source.tokens().is(last, "RESTRICT") && word > offsets_within(root).end;
+  return root["sql_body"] || is_noise ? word : end;
 }
 
 }  // namespace ddb::pg

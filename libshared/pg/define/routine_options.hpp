@@ -15,9 +15,9 @@ struct RoutineOption {
   size_t offset = 0;
 };
 
-/// Of a list of DefElem.
-std::vector<RoutineOption> routine_options(const Node& list, std::string_view statement);
-/// Where the options end that go on at `offset`.
-size_t options_end(std::string_view statement, size_t offset);
+/// Of a CreateFunctionStmt or AlterFunctionStmt.
+std::vector<RoutineOption> routine_options(const Node& root, std::string_view statement);
+/// Where they end, or would stand.
+size_t options_end(const Node& root, std::string_view statement);
 
 }  // namespace ddb::pg

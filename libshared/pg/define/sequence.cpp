@@ -11,14 +11,8 @@ namespace ddb::pg::define {
 
 namespace {
 
-/// The tree has no integers below 1, so it is read from the option's words.
 int64_t option_number(const Text& text, const Node& option) {
-  size_t behind = text.word(option.offset()) == "set" ? 2 : 1;
-  while (text.word(option.offset(), behind) == "by" || text.word(option.offset(), behind) == "with" ||
-         text.word(option.offset(), behind) == "+")
-    ++behind;
-  std::string digits = text.word(option.offset(), behind);
-  if (digits == "-") digits += text.word(option.offset(), behind + 1);
+  const std::string digits = text.option_number(option);
   if (const auto number = number_in<int64_t>(digits)) return *number;
   stop("42601", "a sequence has integers there, not \"" + digits + "\"", option.offset());
 }
@@ -94,8 +88,9 @@ SequenceOptions SequenceOptions::of(const Text& text, const Node& list) {
     if (name == "cycle") said = value.text() == "true" ? 1 : 0;
     else if (name == "owned_by") said = value.size() > 1 ? 1 : 0;  // else NONE
     else if (name == "sequence_name")
-      out.name = unused_spelling(text.schema(), text.new_name(value.at(value.size() - 2).text(), value.back().text(), false));
-    else if (name == "generated") said = text.word(text.behind(option.offset(), "GENERATED")) == "always" ? 1 : 0;
+      out.name =
+          text.new_name(text.new_identity(sql::ObjectKind::sequence, value.at(value.size() - 2).text(), value.back().text()));
+    else if (name == "generated") said = value.number() == 'a' ? 1 : 0;  // ALWAYS
     else if (name == "as") said = type_of(type_of_cast(value["names"].back().text())).size;
     else if (value) said = option_number(text, option);
   }
@@ -198,7 +193,7 @@ SequenceCommand sequence_command(const Text& text, const Node& root) {
   const Node& relation = root["sequence"];
   const bool creates = root.is("CreateSeqStmt"), conditional = root["if_not_exists"] || root["missing_ok"];
   if (text.is_temporary(relation)) unsupported("a temporary sequence", relation.offset());
-  const std::string name = creates ? text.new_name(relation, conditional) : text.existing(relation);
+  const std::string name = creates ? text.new_name(sql::ObjectKind::sequence, relation, conditional) : text.existing(relation);
   const SequenceOptions options = SequenceOptions::of(text, root["options"]);
   if (creates) return {name, true, conditional, {"CREATE SEQUENCE", {options.sequence().create_text(name, conditional)}}};
   const auto found = sql::find_sequence(text.schema(), sql::quote_name(name));

@@ -1,7 +1,7 @@
 #include "pg/define/shown_default.hpp"
 
 #include "pg/define/column_default.hpp"
-#include "pg/translate/folding.hpp"
+#include "pg/translate/qualified_names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/rewriter.hpp"

@@ -7,13 +7,12 @@
 #include <optional>
 #include <vector>
 
+#include "pg/parse/respelling.hpp"
 #include "pg/parse/scan.hpp"
+#include "pg/parse/source_text.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/type_rules.hpp"
-#include "pg/translate/command_words.hpp"
 #include "pg/translate/expression_words.hpp"
-#include "pg/translate/folding.hpp"
-#include "pg/translate/respelling.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"

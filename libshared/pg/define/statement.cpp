@@ -1,10 +1,7 @@
 #include "pg/define/statement.hpp"
 
-#include <algorithm>
-#include <charconv>
-
+#include "pg/parse/respelling.hpp"
 #include "pg/query/tree/table_functions.hpp"
-#include "pg/translate/respelling.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg {
@@ -24,7 +21,7 @@ Statement::Statement(std::string_view source, queries::Written made, Command wha
       command{std::move(what)},
       head{written.head ? *written.head : parsed_head(sql())},
       kind{head.kind},
-      has_table_functions{TableFunctions::any_in(sql())} {}
+      table_functions{TableFunctions::called_by(sql())} {}
 
 std::shared_ptr<Statement> Statement::of(std::string_view text, queries::Written written) {
   return std::shared_ptr<Statement>{new Statement{text, std::move(written), SqlCommand{}}};
@@ -38,28 +35,15 @@ std::shared_ptr<Statement> Statement::of_command(std::string_view text, Command 
   return std::shared_ptr<Statement>{new Statement{text, {.sql = std::string{text}}, std::move(command)}};
 }
 
+SqlResult<void> Statement::may_lock(sql::Session& session) const {
+  for (const auto& [view, lock] : written.view_locks)
+    if (auto may = session.may_lock_rows(lock.relations, view); !may) return may;
+  return session.may_lock_rows(written.locked);
+}
+
 SqlError Statement::placed(SqlError error) const {
   if (error.position) error.position->offset = place_in(text, sql(), error.position->offset);
   return error;
-}
-
-std::optional<ParametersInOrder> ParametersInOrder::of(std::string_view sql) {
-  constexpr std::ptrdiff_t few = 500, most = 65'535;  // of one statement
-  if (const std::ptrdiff_t count = std::ranges::count(sql, '?'); count < few || count > most) return std::nullopt;
-  ParametersInOrder out;
-  sql::Edits edits{sql};
-  bool ascend = true;
-  for (const sql::Token& token : sql::tokenize(sql)) {
-    if (token.kind != sql::TokenKind::parameter) continue;
-    size_t& number = out.numbers.emplace_back();
-    if (sql[token.offset] == '?') std::from_chars(sql.data() + token.offset + 1, sql.data() + token.end(), number);
-    if (number == 0 || number > size_t{most}) return std::nullopt;  // SQLite numbers it, or refuses it
-    ascend = ascend && number == out.numbers.size();
-    edits.replace(token.offset, token.end(), "?" + std::to_string(out.numbers.size()));
-  }
-  if (ascend) return std::nullopt;
-  out.sql = edits.apply();
-  return out;
 }
 
 }  // namespace ddb::pg

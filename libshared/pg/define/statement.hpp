@@ -11,6 +11,7 @@
 #include "pg/define/command.hpp"
 #include "pg/query/query.hpp"
 #include "pg/type/field.hpp"
+#include "sql/schema_text/stated_identities.hpp"
 #include "sql/session.hpp"
 
 namespace ddb::pg {
@@ -44,8 +45,8 @@ struct Statement {
   const queries::Written written;
   const Command command;
   const queries::Written::Head head;
-  const sql::StatementKind kind;   // of sql()
-  const bool has_table_functions;  // in sql(): see table_functions.hpp
+  const sql::StatementKind kind;                   // of sql()
+  const std::vector<std::string> table_functions;  // in sql(): see table_functions.hpp
   std::vector<uint32_t> parameter_types;
   std::optional<std::vector<sql::ColumnInfo>> columns;  // as SQLite plans it; empty: it returns none
   std::vector<uint32_t> types;            // of the columns, as the client was told: they stay so; empty: not told yet
@@ -53,27 +54,20 @@ struct Statement {
   Origin origin = {};
   std::vector<std::string> warnings = {};  // for the client, whenever it succeeds
   std::shared_ptr<const Described> described = {};
-  std::map<std::string, std::string> stated_schemas = {};  // of the objects that it creates or renames, by their stored names
+  sql::StatedIdentities identities = {};  // of the objects that it creates or renames
 
   const std::string& sql() const { return written.sql; }
   bool is_sql() const { return std::holds_alternative<SqlCommand>(command); }
   /// It says FOR UPDATE, or one of its weaker forms.
   bool locks() const { return written.lock_mode != env::LockMode::none; }
+  /// 42501: the role, or the owner of a view that it reads, may not lock these rows.
+  SqlResult<void> may_lock(sql::Session& session) const;
   bool has_modifying_ctes() const { return !written.modifying_ctes.empty(); }
   /// An error whose place is one in sql() gets that of the same word in the text.
   SqlError placed(SqlError error) const;
 
  private:
   Statement(std::string_view source, queries::Written made, Command what);
-};
-
-/// SQLite looks each ?N up among all others unless they ascend, which takes seconds for thousands. This gives each its own number, in order.
-struct ParametersInOrder {
-  /// nullopt: they are few, or ascend.
-  static std::optional<ParametersInOrder> of(std::string_view sql);
-
-  std::string sql;
-  std::vector<size_t> numbers;  // that they had
 };
 
 }  // namespace ddb::pg

@@ -8,6 +8,7 @@
 #include "base/cause.hpp"
 #include "pg/define/columns.hpp"
 #include "pg/define/shown_expression.hpp"
+#include "pg/parse/folding.hpp"
 #include "pg/query/rewrite/forms.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/built_in_routines.hpp"
@@ -15,11 +16,10 @@
 #include "pg/query/tree/sqlite_forms.hpp"
 #include "pg/query/tree/walk.hpp"
 #include "pg/translate/expression_words.hpp"
-#include "pg/translate/folding.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/syntax_tree.hpp"
+#include "sql/parse/node_search.hpp"
 #include "sql/row/query.hpp"
 #include "sql/write/routines.hpp"
 
@@ -52,16 +52,16 @@ void add_outline(const sql::ParsedStatement& s, const sql::SyntaxNode& given, st
     if (s.is(node.span.last - 2, of_number ? "numeric" : "text")) return add_outline(s, node[0], out);
   }
   out += '[';
-  auto child = node.children.begin();
-  for (size_t i = node.span.first; i < node.span.last;) {
-    if (child != node.children.end() && (*child)->span.first == i) {
-      add_outline(s, **child, out);
-      i = (*child++)->span.last;
-    } else {
-      out += s.is_identifier(i) ? sql::quote_name(sql::to_lower(s.name(i))) : std::string{s.at(i)};
-      ++i;
-    }
+  const auto column = [&](const sql::SyntaxNode& one) {
+    return sql::to_lower(s.name(qualifier_of(one)) + sql::quote_name(s.name(one.token)));
+  };
+  size_t done = node.span.first;
+  for (const sql::SyntaxNode* const child : node.children) {
+    out += sql::normal_spelling(s, {done, child->span.first}, column);
+    add_outline(s, *child, out);
+    done = child->span.last;
   }
+  out += sql::normal_spelling(s, {done, node.span.last}, column);
   out += ']';
 }
 
@@ -133,7 +133,7 @@ class StoredWriter {
   std::string words(const queries::Value& exact, const SqlResult<queries::Value>& loose) const {
     const auto is_internal = [](const queries::Value& one) { return one.name.starts_with("pg_"); };
     if (loose && !names_domain_ && !any_node(*loose, is_internal)) {
-      std::string plain = without_comments(in_postgres_words(print(*loose)));
+      std::string plain = with_single_spaces(in_postgres_words(print(*loose)));
       const Parsed again{"SELECT " + plain, value_.text};
       const auto meant = again ? attempt(sole_expression(again), stored_) : std::unexpected(again.error());
       if (meant && same(*meant, exact)) return plain;
@@ -197,20 +197,9 @@ bool has_subquery(const Node& node) { return node.is("SubLink") || std::ranges::
 
 bool is_same_sql(std::string_view a, std::string_view b) { return outline_of(a) == outline_of(b); }
 
-std::string without_comments(std::string_view expression) {
-  std::string out;
-  size_t behind = 0;
-  for (const Token& token : scan(expression)) {
-    if (token.offset > behind && token.size > 0) out += ' ';
-    out += expression.substr(token.offset, token.size);
-    behind = token.end();
-  }
-  return out;
-}
-
 std::string Expression::stored_words() const {
   constexpr std::string_view select = "SELECT ";
-  const std::string query = std::string{select} + without_comments(text.words(part));
+  const std::string query = std::string{select} + with_single_spaces(text.words(part));
   auto names = text.reading().path ? qualified_names(query, text.schema(), *text.reading().path) : std::nullopt;
   return (names ? shown_definition(names->apply(), text.schema()) : query).substr(select.size());
 }

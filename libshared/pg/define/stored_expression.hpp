@@ -30,7 +30,5 @@ bool has_subquery(const Node& node);
 /// Whether SQL that a schema holds, which any release may have written, differs from a translation only in parentheses, comments, and
 /// casts that change nothing.
 bool is_same_sql(std::string_view a, std::string_view b);
-/// With single spaces between its tokens.
-std::string without_comments(std::string_view expression);
 
 }  // namespace ddb::pg::define

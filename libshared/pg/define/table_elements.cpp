@@ -25,6 +25,7 @@
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/twin_names.hpp"
+#include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/index_words.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -116,7 +117,11 @@ class ElementWriter {
       if (!element.rest.empty()) append(text, element.rest, " ");
       if (!text.empty()) out_.constraints.push_back(std::move(text));
     }
-    for (Unique& unique : out_.uniques) unique.name = index_name(unique);
+    for (Unique& unique : out_.uniques) {
+      const std::string given = std::exchange(unique.name, index_name(unique));
+      if (!given.empty() && elements.front().text != nullptr && given != unique.usual_name(table_.name))
+        elements.front().text->reading().state(unique.name, {.name = given});
+    }
     return std::move(out_);
   }
 
@@ -262,7 +267,7 @@ class ElementWriter {
              (column->is_virtual ? ") VIRTUAL" : ") STORED");
     if (is_kind(node, "FOREIGN")) return name + foreign_key(clause);
     if (is_kind(node, "DEFAULT") && column != nullptr) {
-      const Part value{clause.text.behind(node.offset(), "DEFAULT"), clause.end};
+      const Part value{clause.text.begin_of(node["raw_expr"]), clause.end};
       return name + "DEFAULT " + default_value({clause.text, node["raw_expr"], value}, column->declared);
     }
     const std::vector<std::string> columns = column != nullptr ? std::vector{column->name} : names_of(node["keys"]);
@@ -337,27 +342,26 @@ class ElementWriter {
     const sql::Table* const table = text.schema().find_table(text.existing(node["relation"]));
     if (table == nullptr)
       stop("42P01", fmt::format("relation \"{}\" does not exist", node["relation"]["relname"].text()), node["relation"].offset());
-    const sql::ParsedStatement create = sql::parse_statement(table->sql);
     std::vector<std::string> of_domains;
     for (const sql::Column& column : table->columns) {
       if (has_no_columns(table->columns)) break;
-      out_.columns.push_back(copied_column(*table, create, column, options));
+      out_.columns.push_back(copied_column(*table, column, options));
       DomainRules rules = DomainRules::of(schema_, *table, column);
       rules.not_null = false;  // it is copied anyway
       if ((options & (column.generated == sql::Generated::no ? like_defaults : like_generated)) != 0) rules.default_words.clear();
       out_.columns.back() += rules.clauses(text, table_);
       std::ranges::move(rules.stored_checks(text, *table), std::back_inserter(of_domains));
     }
-    if ((options & like_constraints) != 0)
-      for (const auto& [name, span] : sql::named_constraints(*table, {}))
-        if (!serves_partitions(*table, span) && !is_named(of_domains, name))
-          out_.constraints.push_back(constraint_name(sql::name_within(*table, name)) +
-                                     std::string{create.cut({sql::find_word(create, span, "CHECK"), span.last})});
+    const auto named = sql::named_constraints(*table, {});
+    for (size_t i = 0; (options & like_constraints) != 0 && i < named.size(); ++i) {
+      const std::string& name = named[i].name;
+      if (const auto& check = descriptor_of(*table).checks[i]; !check.serves_partitions && !is_named(of_domains, name))
+        out_.constraints.push_back(constraint_name(sql::name_within(*table, name)) + check.sql);
+    }
     if ((options & like_indexes) != 0) copy_keys(*table);
   }
 
-  std::string copied_column(const sql::Table& table, const sql::ParsedStatement& create, const sql::Column& column,
-                            int64_t options) {
+  std::string copied_column(const sql::Table& table, const sql::Column& column, int64_t options) {
     const sql::Identity identity = sql::identity_of(column);
     const bool counts = column.id == table.rowid_alias,
                defaults = (options & like_defaults) != 0 && identity == sql::Identity::none;
@@ -380,9 +384,9 @@ class ElementWriter {
       return out + " DEFAULT " + drawing_default(sequence, identity);
     }
     const std::string value = counts ? nextval_text(sql::key_sequence_name(schema_, table)) : column.default_sql;
-    if (defaults && !value.empty()) out += sql::tokenize(value).size() > 2 ? " DEFAULT (" + value + ")" : " DEFAULT " + value;
+    if (defaults && !value.empty()) out += " DEFAULT " + sql::declared_default(value);
     if (column.generated == sql::Generated::no || (options & like_generated) == 0) return out;
-    return fmt::format("{} GENERATED ALWAYS AS {} STORED", out, create.cut(generation_span(create, column.name)));
+    return fmt::format("{} GENERATED ALWAYS AS {} STORED", out, descriptor_of(table).column(column.name).generation);
   }
 
   void copy_keys(const sql::Table& table) {

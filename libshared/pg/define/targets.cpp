@@ -7,28 +7,31 @@
 
 #include "pg/define/names.hpp"
 #include "pg/define/refusals.hpp"
-#include "pg/parse/scan.hpp"
+#include "pg/parse/layout.hpp"
 #include "pg/translate/definition_source.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/type/composite.hpp"
-#include "pg/type/letters.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema/twin_names.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg::define {
 
 namespace {
 
 /// SQLite's clients keep the capitals of a name that has no double quotes in its definition. PostgreSQL would have folded those.
-bool is_other_case(std::string_view given, std::string_view actual, std::string_view definition) {
+/// `declared`: the name as that definition writes it; empty: ddb has made it up.
+bool is_other_case(std::string_view given, std::string_view actual, std::string_view declared) {
   if (given == actual || !sql::same_name(given, actual)) return false;
-  if (given != sql::to_lower(actual)) return true;
-  const sql::ParsedStatement s = sql::parse_statement(definition);
-  for (size_t i = 0; i < s.tokens.size(); ++i)
-    if (s.is_name(i) && s.name(i) == actual) return s.at(i).starts_with('"');
-  return true;
+  return given != sql::to_lower(actual) || sql::unquote(declared) != actual || declared.starts_with('"');
+}
+
+bool creates_other_case(std::string_view given, std::string_view actual, std::string_view create) {
+  if (!is_other_case(given, actual, "")) return false;  // spares the parser
+  const sql::ParsedStatement s = sql::parse_statement(create);
+  return is_other_case(given, actual, s.at(s.head.name.last - 1));
 }
 
 bool is_searched(std::string_view stored, const Reading& reading) {
@@ -76,11 +79,12 @@ bool skips_routine(const Node& names, bool if_exists, const Reading& reading) {
 }
 
 bool has_other_case(const sql::Schema& schema, const std::string& stored) {
-  if (const sql::Table* const table = schema.find_table(stored)) return is_other_case(stored, table->name, table->sql);
-  if (const sql::SchemaObject* const view = schema.find_object(stored)) return is_other_case(stored, view->name, view->sql);
+  if (const sql::Table* const table = schema.find_table(stored)) return creates_other_case(stored, table->name, table->sql);
+  if (const sql::SchemaObject* const view = schema.find_object(stored)) return creates_other_case(stored, view->name, view->sql);
   const sql::Table* const table = schema.find_table_of_index(stored);
-  return table != nullptr &&
-         std::ranges::any_of(table->indexes, [&](const sql::Index& one) { return is_other_case(stored, one.name, one.sql); });
+  return table != nullptr && std::ranges::any_of(table->indexes, [&](const sql::Index& one) {
+           return creates_other_case(stored, one.name, one.sql);
+         });
 }
 
 bool skips_relation(std::string_view space, std::string_view name, bool if_exists, const Reading& reading) {
@@ -111,8 +115,8 @@ bool skips_change(const Node& change, const std::string& relation, const sql::Sc
   const bool of_constraint = kind.ends_with("Constraint") || kind == "OBJECT_TABCONSTRAINT";
   const sql::Table* const table = schema.find_table(relation);
   std::string other;
-  const auto compare = [&](std::string_view actual, std::string_view definition) {
-    if (is_other_case(name, actual, definition)) other = sql::quote_name(actual);
+  const auto compare = [&](std::string_view actual, std::string_view declared) {
+    if (is_other_case(name, actual, declared)) other = sql::quote_name(actual);
   };
   if (table == nullptr) {
     const Composite type = Composite::find(schema, relation).value_or(Composite{});
@@ -120,16 +124,17 @@ bool skips_change(const Node& change, const std::string& relation, const sql::Sc
   } else if (of_constraint) {
     const sql::ParsedStatement s = sql::parse_statement(table->sql);
     compare(table->identity.name + "_pkey", "");
-    for (const sql::Index& index : table->indexes) compare(index.identity.name, index.sql);
+    for (const sql::Index& index : table->indexes)
+      if (creates_other_case(name, index.identity.name, index.sql)) compare(index.identity.name, "");
     for (const sql::NamedConstraint& one : sql::named_constraints(*table, sql::foreign_keys(schema, *table)))
-      compare(sql::name_within(*table, one.name), table->sql);
-    for (size_t i = 0; i < s.tokens.size(); ++i) {
-      if (!s.is(i, "CONSTRAINT")) continue;
-      if (s.name(i + 1) == name) return false;
-      compare(s.name(i + 1), table->sql);
+      compare(sql::name_within(*table, one.name), "");
+    for (const size_t declared : descriptor_of(*table).constraint_names) {
+      if (sql::same_name(s.name(declared), name) && !is_other_case(name, s.name(declared), s.at(declared))) return false;
+      compare(s.name(declared), s.at(declared));
     }
   } else if (const sql::Column* const column = table->find_column(name)) {
-    compare(column->name, table->sql);
+    const sql::ParsedStatement s = sql::parse_statement(table->sql);
+    compare(column->name, s.at(descriptor_of(*table).column(name).tokens.first));
   }
   if (other.empty()) return false;
   change.skip();
@@ -160,8 +165,7 @@ std::optional<Command> check_targets(const Node& root, const Reading& reading) {
   }
   if (!is_skipped) return std::nullopt;
   root.skip();
-  const Tokens words = scan(reading.text);
-  return NoCommand{upper_letters(fmt::format("{} {}{}", words.text(0), words.text(1), words.is(2, "VIEW") ? " VIEW" : ""))};
+  return NoCommand{CommandLayout::of(SourceText{reading.text}).title};
 }
 
 }  // namespace ddb::pg::define

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "pg/translate/folding.hpp"
+#include "pg/parse/folding.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/schema/twin_names.hpp"
@@ -36,44 +36,26 @@ std::string name_list(const std::vector<std::string>& names) {
 
 std::string Text::word(size_t offset, size_t behind) const { return sql::to_lower(at(token_at(offset) + behind)); }
 
-std::string Text::name_at(size_t token) const {
-  return tokens()[token].kind == sql::TokenKind::word ? sql::to_lower(at(token)) : sql::unquote(at(token));
-}
+std::string Text::words(Part part) const { return folded(trimmed_text(part)); }
 
-size_t Text::end() const {
-  size_t count = tokens().size() - 1;
-  while (count > 0 && at(count - 1) == ";") --count;
-  return count == 0 ? 0 : tokens()[count - 1].end();
-}
-
-std::string Text::words(Part part) const {
-  const size_t first = token_at(part.begin), end = token_at(part.end);
-  return first >= end ? std::string{} : folded(text({tokens()[first].offset, tokens()[end - 1].end()}));
-}
-
-size_t Text::item_end(size_t offset) const {
-  size_t i = token_at(offset);
-  while (i + 1 < tokens().size() && at(i) != "," && at(i) != ")" && at(i) != ";") i = next_outside(i);
-  return tokens()[i].offset;
-}
-
-std::string Text::new_name(std::string_view space, std::string_view name, bool temporary) const {
-  if (temporary) return temporary_name(name);
-  const auto within = [&](std::string_view one) {
-    return reading_.state_schema(sql::stored_name_of(schema(), {one, name}), one);
-  };
-  if (space.empty()) return within(reading_.path ? creation_schema(*reading_.path) : "public");
+sql::ObjectIdentity Text::new_identity(sql::ObjectKind kind, std::string_view space, std::string_view name) const {
+  if (space.empty()) return {kind, reading_.path ? creation_schema(*reading_.path) : "public", std::string{name}};
   const bool exists = find_namespace(schema(), space) != nullptr;
   if (!exists && space != "public" && space != "main")
     stop(SqlState::invalid_schema_name, fmt::format("schema \"{}\" does not exist", space));
-  return within(exists ? space : "public");
+  return {kind, std::string{exists ? space : "public"}, std::string{name}};
 }
 
-std::string Text::new_name(const Node& relation, bool conditional) const {
+std::string Text::new_name(const sql::ObjectIdentity& identity) const {
+  return reading_.state(unused_spelling(schema(), sql::stored_name_of(schema(), identity.place())), identity);
+}
+
+std::string Text::new_name(sql::ObjectKind kind, const Node& relation, bool conditional) const {
   (void)relation["catalogname"];
   const std::string_view name = relation["relname"].text();
-  std::string stored = new_name(relation["schemaname"].text(), name, is_temporary(relation));
-  if (is_temporary(relation)) return stored;
+  if (is_temporary(relation)) return temporary_name(name);
+  const sql::ObjectIdentity identity = new_identity(kind, relation["schemaname"].text(), name);
+  const std::string stored = sql::stored_name_of(schema(), identity.place());
   if (const auto found = reading_.strict && !conditional ? sql::find_sequence(schema(), sql::quote_name(stored)) : std::nullopt;
       found && found->of_key() && sql::key_sequence_name(schema(), *found->table) == stored)
     stop(SqlState::duplicate_table, "relation \"" + std::string{name} + "\" already exists");
@@ -83,8 +65,7 @@ std::string Text::new_name(const Node& relation, bool conditional) const {
     return std::string{name};
   const bool exact = sql::unquote(at(token_at(behind_name(relation.offset())) - 1)) == name;
   const bool may_be_twin = reading_.strict || (exact && !conditional);
-  return reading_.state_schema(may_be_twin ? unused_spelling(schema(), stored) : sql::twin_or_same(schema(), stored),
-                               place_of(schema(), stored).schema);
+  return may_be_twin ? new_name(identity) : reading_.state(sql::twin_or_same(schema(), stored), identity);
 }
 
 std::string Text::named(const Node& names, size_t behind) const {

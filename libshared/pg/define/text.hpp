@@ -31,23 +31,17 @@ class Text : public DefinitionSource {
 
   /// The token that begins at `offset`, or one so many behind it, in lower case.
   std::string word(size_t offset, size_t behind = 0) const;
-  /// What a token stands for as a name.
-  std::string name_at(size_t token) const;
-  /// Behind the last token, without a semicolon.
-  size_t end() const;
   /// From the first to the last token within the part, with names in lower case.
   std::string words(Part part) const;
-  /// Where the token behind a keyword begins, as find() finds that.
-  size_t behind(size_t offset, std::string_view keyword) const { return tokens()[token_at(find(offset, keyword)) + 1].offset; }
-  /// Where the item of a list ends that `offset` is in.
-  size_t item_end(size_t offset) const;
 
   bool is_temporary(const Node& relation) const;
-  /// The stored name of a new relation. 3F000.
-  std::string new_name(std::string_view space, std::string_view name, bool temporary) const;
+  /// `space`: as the client has written it, if at all. 3F000.
+  sql::ObjectIdentity new_identity(sql::ObjectKind kind, std::string_view space, std::string_view name) const;
+  /// States the identity of a new or renamed relation, and returns its stored name.
+  std::string new_name(const sql::ObjectIdentity& identity) const;
   /// It may be a twin (sql/schema/twin_names.hpp), unless it is `conditional` or has capitals without quotes: programs that say so may mean
   /// a table of SQLite's clients.
-  std::string new_name(const Node& relation, bool conditional = false) const;
+  std::string new_name(sql::ObjectKind kind, const Node& relation, bool conditional = false) const;
   /// Of a list of names whose last `behind` are not part of it.
   std::string named(const Node& names, size_t behind = 0) const;
 

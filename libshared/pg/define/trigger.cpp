@@ -7,10 +7,11 @@
 #include <algorithm>
 
 #include "pg/define/stored_expression.hpp"
+#include "pg/parse/folding.hpp"
+#include "pg/parse/layout.hpp"
+#include "pg/parse/respelling.hpp"
 #include "pg/query/tree/sqlite_forms.hpp"
 #include "pg/query/tree/walk.hpp"
-#include "pg/translate/folding.hpp"
-#include "pg/translate/respelling.hpp"
 #include "pg/translate/temporary_names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -34,49 +35,43 @@ class TriggerWriter {
   explicit TriggerWriter(const Text& text) : text_{text}, body_{text.reading()}, edits_{text.statement()} {}
 
   std::optional<std::string> write() {
-    const size_t last = text_.token_at(text_.end()) - 1;
-    const size_t on = keyword(0, "on"), begin = keyword(on, "begin"), when = keyword(on, "when");
-    if (begin >= last || keyword(last, "end") != last) return std::nullopt;
-    const bool qualified = text_.word(offset(on), 2) == ".";
-    const std::string space = qualified ? text_.name_at(on + 1) : "";
-    const std::string table = text_.existing(space, text_.name_at(on + (qualified ? 3 : 1)));
-    if (space != "main") edits_.replace(offset(on + 1), text_.behind_name(offset(on + 1)), plain_name(table));
+    const TriggerLayout said = TriggerLayout::of(text_);
+    if (said.body.empty()) return std::nullopt;
+    const std::string table = text_.existing(said.table.schema, said.table.name);
+    if (said.table.schema != "main") edits_.replace(said.table.begin, said.table.end, plain_name(table));
     for (const char* const row : {"NEW", "OLD"}) {
       rows_.push_back(queries::source_of(table_named(text_.schema(), table), row));
       rows_.back().name = sql::to_lower(row), rows_.back().joined = true;
     }
-    const bool is_temporary = place_of(text_.schema(), table).schema == temporary_schema, has_condition = when + 1 < begin;
+    const bool is_temporary = place_of(text_.schema(), table).schema == temporary_schema, has_condition = !said.condition.empty();
     if (!is_temporary && body_.path) std::erase(*body_.path, temporary_schema);
     if (is_temporary && has_condition)
-      edits_.insert(text_.tokens()[when].end(), fmt::format(" {} AND (", sql::temporary_trigger_guard));
-    if (has_condition) rewrite(when + 1, begin, true);
-    if (is_temporary) edits_.insert(offset(begin), has_condition ? ") " : fmt::format("WHEN {} ", sql::temporary_trigger_guard));
-    for (size_t first = begin + 1, end = first; first < last; first = end + 1) {
-      end = std::min(keyword(first, ";"), last);
-      if (end > first) rewrite(first, end, false);
-    }
+      edits_.insert(text_.tokens()[text_.token_at(said.condition.begin) - 1].end(),
+                    fmt::format(" {} AND (", sql::temporary_trigger_guard));
+    if (has_condition) rewrite(said.condition, true);
+    if (is_temporary)
+      edits_.insert(said.body.begin, has_condition ? ") " : fmt::format("WHEN {} ", sql::temporary_trigger_guard));
+    for (const Part step : said.steps) rewrite(step, false);
     std::string sql = edits_.apply();
     if (!quote_as_names(sql)) unsupported("a quoted name with both ` and ] in it");
     return sql;
   }
 
  private:
-  size_t offset(size_t token) const { return text_.tokens()[token].offset; }
-
-  /// The first from that token on which is no column: NEW.begin.
-  size_t keyword(size_t token, std::string_view word) const {
-    token = text_.token_at(text_.find(offset(token), word));
-    return token + 1 < text_.tokens().size() && text_.word(offset(token - 1)) == "." ? keyword(token + 1, word) : token;
+  /// The table may get more columns.
+  void refuse_whole_rows(const std::string& statement) const {
+    const auto tree = Draft{statement}.parsed(text_.schema());
+    if (!tree) return;
+    for (const Node* const column : nodes_with(tree->root(), "fields"))
+      if (const Node& names = (*column)["fields"];
+          names.at(1).is("A_Star") && (names.at(0).text() == "new" || names.at(0).text() == "old"))
+        unsupported("NEW.* or OLD.* in this trigger", "name the columns");
   }
 
-  void rewrite(size_t first, size_t end, bool condition) {
-    const Part part{offset(first), text_.tokens()[end - 1].end()};
+  void rewrite(Part part, bool condition) {
     const std::string said = (condition ? "SELECT " : "") + text_.text(part);
-    const std::span tokens{&text_.tokens()[first], end - first};
-    const bool casts = std::ranges::count(tokens, Form::cast, &Token::form) > 0;  // so SQLite cannot take it as it is
-    for (size_t i = first; i + 2 < end; ++i)                                      // the table may get more columns
-      if ((text_.word(offset(i)) == "new" || text_.word(offset(i)) == "old") && text_.at(i + 1) == "." && text_.at(i + 2) == "*")
-        unsupported("NEW.* or OLD.* in this trigger", "name the columns");
+    const bool casts = text_.has_cast(part);  // so SQLite cannot take it as it is
+    refuse_whole_rows(said);
     try {
       const Parsed parsed{casts ? respelled_tokens(said, text_.schema()).apply() : said, Text{body_}};
       const Node& node = condition ? sole_expression(parsed).node : parsed.root();

@@ -7,10 +7,10 @@
 #include "pg/define/definition.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/targets.hpp"
+#include "pg/parse/folding.hpp"
+#include "pg/parse/source_text.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/type_rules.hpp"
-#include "pg/translate/command_words.hpp"
-#include "pg/translate/folding.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
@@ -37,7 +37,7 @@ std::string type_of_column(const Node& names, const Reading& reading) {
 }
 
 Command create_enumeration(const Node& node, const Reading& reading) {
-  const std::string name = created_name(node["typeName"], reading);
+  const std::string name = created_name(sql::ObjectKind::enumeration, node["typeName"], reading);
   TypeCommand out{.kind = Change::create, .names = {name}, .labels = {}};
   for (const Node& label : node["vals"]) out.labels.emplace_back(label.text());
   return out;
@@ -57,7 +57,8 @@ Command alter_enumeration(const Node& node, const Reading& reading) {
 
 Command create_composite(const Node& node, const Reading& reading) {
   node.skip();  // an attribute's collation, too
-  const std::string name = created_name(node["typevar"]["schemaname"].text(), node["typevar"]["relname"].text(), reading);
+  const std::string name =
+      created_name(sql::ObjectKind::composite, node["typevar"]["schemaname"].text(), node["typevar"]["relname"].text(), reading);
   TypeCommand out{.kind = Change::compose, .names = {name}, .labels = {}};
   const std::string text = folded(reading.text);
   for (const Node& attribute : node["coldeflist"]) {
@@ -77,7 +78,7 @@ Command create_composite(const Node& node, const Reading& reading) {
 
 /// What speeds up PostgreSQL's indexes alone says nothing here.
 Command create_range(const Node& node, const Reading& reading) {
-  const std::string name = created_name(node["typeName"], reading);
+  const std::string name = created_name(sql::ObjectKind::range, node["typeName"], reading);
   std::string element;
   for (const Node& option : node["params"]) {
     const std::string what{option_name(option)};
@@ -108,7 +109,7 @@ Command drop_types(const Node& node, const Reading& reading) {
 
 Command create_domain(const Node& node, const Reading& reading) {
   node.skip();
-  const std::string name = created_name(node["domainname"], reading);
+  const std::string name = created_name(sql::ObjectKind::domain, node["domainname"], reading);
   const std::string text = folded(reading.text);
   sql::Edits edits{text};
   fix_names(node, reading, edits);
@@ -182,9 +183,7 @@ Command alter_domain(const Node& node, const Reading& reading) {
   if (given) {
     const std::string text = folded(reading.text);
     const DefinitionSource source = source_of(reading);
-    const auto part =
-        (change.kind == add_check ? source.list_at(given.offset()) : source.items(token_behind(text, source.find(0, "DEFAULT"))))
-            .at(0);
+    const auto part = (change.kind == add_check ? source.list_at(given.offset()) : source.items(source.begin_of(given))).at(0);
     sql::Edits edits{text};
     fix_names(given, reading, edits);
     change.text = edits.apply(part.begin, part.end);

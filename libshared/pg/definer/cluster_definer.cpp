@@ -10,7 +10,8 @@
 #include "sql/access/grants.hpp"
 #include "sql/access/password.hpp"
 #include "sql/access/rights.hpp"
-#include "sql/access/statement.hpp"
+#include "sql/catalog/session_defaults.hpp"
+#include "sql/parse/access_statement.hpp"
 
 namespace ddb::pg {
 
@@ -67,10 +68,10 @@ void ClusterDefiner::drop_database(const DatabaseCommand& command) {
     if (!command.if_exists || done.error().code != Code::not_found) stop(database_error(done.error()));
     return skip(true, "3D000", is_missing("database", command.name));
   }
-  const auto forget = [&](std::vector<SessionDefaults>& known) {
-    std::erase_if(known, [&](const SessionDefaults& one) { return one.database == command.name; });
+  const auto forget = [&](std::vector<sql::SessionDefaults>& known) {
+    std::erase_if(known, [&](const sql::SessionDefaults& one) { return one.database == command.name; });
   };
-  if (state().environment.cluster != nullptr) must(gateway::change_defaults(*state().environment.cluster, std::nullopt, forget));
+  if (state().environment.cluster != nullptr) must(sql::change_defaults(*state().environment.cluster, std::nullopt, forget));
 }
 
 bool ClusterDefiner::exists(const std::string& database) const {
@@ -162,7 +163,14 @@ std::string ClusterDefiner::define_defaults(DefaultsCommand command, bool alone)
     must(value ? tried.begin_with(name, *value) : tried.reset(name));
     if (value) value = tried.get(name);
   }
-  edit_defaults(command, [=](SessionDefaults& mine) { all ? mine.settings.clear() : mine.set(name, value); }, alone);
+  using Verb = sql::DefaultsEdit::Verb;
+  const sql::DefaultsEdit edit{all     ? Verb::reset_all
+                               : value ? Verb::set
+                                       : Verb::reset,
+                               sql::DefaultsRole::named(command.role, state().roles().get()), command.database, name,
+                               value.value_or("")};
+  if (is_own(alone)) must(sql::edit_defaults(*state().environment.cluster, {&edit, 1}));
+  else begin(), must(session().edit_defaults(edit));
   return command.tag;
 }
 
@@ -175,29 +183,6 @@ std::string ClusterDefiner::limit_size(const DefaultsCommand& command, const std
                                            size ? sql::quote_text(*size) : "DEFAULT"),
                         .tag = command.tag},
                        alone);
-}
-
-/// Settings are no part of a schema, so a transaction stores them after its commit.
-void ClusterDefiner::edit_defaults(const DefaultsCommand& command, const std::function<void(SessionDefaults&)>& change,
-                                   bool alone) {
-  const auto roles = state().roles();
-  const sql::Role* const named = roles ? roles->find(command.role) : nullptr;
-  const auto store = [this, command, change, id = named != nullptr ? named->id : sql::everybody]() -> Result<void> {
-    const auto now = state().roles();
-    const sql::Role* const role = now ? now->find(id) : nullptr;
-    if (role == nullptr && id != sql::everybody) return {};
-    const gateway::DefaultsRole whose{role != nullptr ? role->name : command.role, id};
-    return gateway::change_defaults(*state().environment.cluster, whose, [&](std::vector<SessionDefaults>& known) {
-      change(defaults_for(known, command.database, whose));
-    });
-  };
-  if (is_own(alone)) return must(store());
-  begin();
-  after_commit([this, store] {
-    if (const auto stored = store(); !stored)
-      notice(Severity::warning, SqlState::warning,
-             "the transaction was committed, but not its settings: " + stored.error().message);
-  });
 }
 
 /// As PostgreSQL 15: a database's settings are its owner's; a role's are its own, or for CREATEROLE unless it is a superuser.

@@ -1,10 +1,9 @@
 // What all databases share: the databases themselves, roles and rights, and the settings that sessions begin with.
 #pragma once
 
-#include <functional>
+#include <optional>
 #include <string>
 
-#include "gateway/session_defaults.hpp"
 #include "pg/definer/definer.hpp"
 
 namespace ddb::pg {
@@ -19,8 +18,6 @@ class ClusterDefiner : public Definer {
   std::string define_defaults(DefaultsCommand command, bool alone);
 
  private:
-  using SessionDefaults = gateway::SessionDefaults;
-
   void create_database(const DatabaseCommand& command);
   void copy_database(const DatabaseCommand& command);
   void drop_database(const DatabaseCommand& command);
@@ -34,7 +31,6 @@ class ClusterDefiner : public Definer {
   bool acts_as(uint64_t role) const;
   void own_database(const std::string& name, uint64_t role);
   std::string limit_size(const DefaultsCommand& command, const std::optional<std::string>& size, bool alone);
-  void edit_defaults(const DefaultsCommand& command, const std::function<void(SessionDefaults&)>& change, bool alone);
   void may_define_defaults(const DefaultsCommand& command) const;
 };
 

@@ -79,6 +79,9 @@ void Definer::lock(const std::string& name, bool alone) {
   const auto all = with_temporaries();
   const sql::Table* const table = all->find_table(name);
   if (table == nullptr || table->id >= temporary_ids) return;
+  // A rebuild creates them again.
+  state_.identities.push_back({table->name, table->identity});
+  for (const sql::Index& index : table->indexes) state_.identities.push_back({index.name, {.name = index.identity.name}});
   auto locked = connection_->lock_definition("ALTER TABLE " + sql::quote_name(name));
   if (!locked) reword(locked.error(), state_.timed_out);
   must(locked);
@@ -94,7 +97,8 @@ void Definer::switch_triggers(const std::string& table, const DisableTriggers& t
 
 void Definer::move_rows(const std::string& sql, bool checks_keys) {
   connection_->note_effect();
-  const auto fires = [&](const auto& entry) { return speaks_of(sql, entry.second.table); };
+  const std::string changed = sql::parse_statement(sql).head.dml.table;
+  const auto fires = [&](const auto& entry) { return sql::same_name(entry.second.table, changed); };
   const DisableTriggers before = switches_.told();
   const bool has_triggers = std::ranges::any_of(with_temporaries()->triggers, fires);
   must(switches_.tell_session({.of_keys = !checks_keys, .of_triggers = has_triggers || before.of_triggers}));
@@ -109,6 +113,11 @@ void Definer::move_rows(const std::string& sql, bool checks_keys) {
   });
   const auto restored = switches_.tell_session(before);
   must(done), must(restored);
+}
+
+std::string Definer::stating(std::string create, sql::ObjectIdentity identity) {
+  state_.identities.push_back(sql::StatedIdentity::of(create, std::move(identity)));
+  return create;
 }
 
 void Definer::after_commit(std::function<void()> action) {

@@ -100,6 +100,8 @@ class Definer {
   void move_rows(const std::string& sql, bool checks_keys = true);
   /// Calls this after the commit, with access to all rows or none.
   void after_commit(std::function<void()> action);
+  /// Gives the object of a CREATE this identity, for the rest of the statement. Returns the CREATE.
+  std::string stating(std::string create, sql::ObjectIdentity identity);
 
  private:
   SessionState& state_;

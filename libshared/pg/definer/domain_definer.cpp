@@ -7,6 +7,7 @@
 #include "pg/define/names.hpp"
 #include "pg/define/stored_expression.hpp"
 #include "pg/definer/planned_change.hpp"
+#include "pg/parse/folding.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/domains.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -33,7 +34,7 @@ std::string changed_domain(const Domain& domain, const ChangeDomain& change) {
     else if (!one.name.empty())
       edits.replace(one.begin, one.body, "CONSTRAINT " + sql::quote_name(is_renamed ? change.text : one.name) + " ");
   }
-  std::string text = define::without_comments(edits.apply());
+  std::string text = with_single_spaces(edits.apply());
   if (change.kind == DomainVerb::set_default && !change.text.empty()) text += " DEFAULT " + change.text;
   if (change.kind == DomainVerb::set_not_null) text += " NOT NULL";
   if (change.kind == DomainVerb::add_check)
@@ -55,19 +56,20 @@ bool has_domain(const sql::Schema& schema, const DeclaredType& type, const sql::
   });
 }
 
-/// Returns the present rules of the domain's columns, each with its table. `narrows`: stored values have to be checked, which
-/// PostgreSQL does not do within arrays and composites either (0A000).
-auto columns_of_domain(const sql::Schema& schema, const sql::SchemaObject& domain, bool narrows) {
-  std::vector<std::pair<std::string, define::DomainRules>> out;
+struct ColumnOfDomain {
+  std::string table;
+  define::DomainRules rules;  // the present ones
+  bool is_within = false;     // only its elements or fields have the domain
+};
+
+std::vector<ColumnOfDomain> columns_of_domain(const sql::Schema& schema, const sql::SchemaObject& domain) {
+  std::vector<ColumnOfDomain> out;
   for (const auto& [id, table] : schema.tables) {
     for (const sql::Column& column : table.columns) {
       const DeclaredType type{.oid = declared_type(column.type).oid, .domain = descriptor_of(table).column(column.name).domain};
       if (!has_domain(schema, type, domain) || schema.views.contains(id)) continue;  // a partition has its parent's columns
-      if (std::ranges::count(TypeDomains::of(schema, type.oid, type.domain).own, &domain) > 0)
-        out.emplace_back(table.name, define::DomainRules::of(schema, table, column));
-      else if (narrows)
-        stop("0A000",
-             fmt::format("cannot alter type \"{}\" because column \"{}.{}\" uses it", domain.name, table.name, column.name));
+      const bool is_within = std::ranges::count(TypeDomains::of(schema, type.oid, type.domain).own, &domain) == 0;
+      out.push_back({table.name, define::DomainRules::of(schema, table, column), is_within});
     }
   }
   return out;
@@ -96,11 +98,31 @@ void DomainDefiner::step(const std::string& name, ChangeDomain change) {
 
   const bool narrows = change.kind == DomainVerb::add_check || change.kind == DomainVerb::set_not_null;
   const auto all = with_temporaries();
-  const auto columns = columns_of_domain(*all, *all->find_type(name), narrows);
+  const auto columns = columns_of_domain(*all, *all->find_type(name));
+  for (const auto& [table, rules, is_within] : columns)
+    if (is_within && narrows && state().settings.parsed().strict)
+      stop("0A000", fmt::format(R"(cannot alter type "{}" because column "{}.{}" uses it)", name, table, rules.column));
   PlannedChange{*this, {{depend::Change::Verb::redefine, view.name}}}.run(
       [&] { restate({{view.id, Domain{view.name, changed_domain(*domain, change)}.create_text()}}); });
   if (change.kind == DomainVerb::add_check) must(unplaced(planner().read("SELECT NULL::" + qualified_name(*schema, name))));
-  for (const auto& [table, rules] : columns) change_rules(table, rules);
+  for (const auto& [table, rules, is_within] : columns) {
+    if (!is_within) change_rules(table, rules);
+    else if (narrows) check_parts_again(table, rules);
+  }
+}
+
+/// The column's first CHECK visits its parts, by the present rules of their domains. Adding it anew checks the stored rows.
+void DomainDefiner::check_parts_again(const std::string& table, define::DomainRules rules) {
+  const auto schema = with_temporaries();
+  const sql::Table& stored = *schema->find_table(table);
+  const std::string relation = qualified_name(*schema, table), condition = rules.checks.at(0).condition;
+  if (stored.id >= temporary_ids) return perform_all({fmt::format("SELECT count({}) FROM {}", condition, relation)});
+  check_owner(stored, "table");
+  rules.checks.resize(1);
+  const Reading reading{.text = "", .schema = *schema};
+  for (const std::string& name : rules.stored_checks(define::Text{reading}, stored))
+    perform_all({fmt::format("ALTER TABLE {} DROP CONSTRAINT {}", relation, sql::quote_name(name)),
+                 fmt::format("ALTER TABLE {} ADD CONSTRAINT {} CHECK ({})", relation, sql::quote_name(name), condition)});
 }
 
 void DomainDefiner::step(const std::string& table, const AdoptDomain& change) {

@@ -19,6 +19,7 @@ class DomainDefiner : public Definer {
 
  private:
   void change_rules(const std::string& table, const define::DomainRules& before);
+  void check_parts_again(const std::string& table, define::DomainRules rules);
 };
 
 }  // namespace ddb::pg

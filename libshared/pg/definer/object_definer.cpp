@@ -29,9 +29,9 @@ namespace {
 /// The definition of a routine with other options.
 std::string with_routine_options(const std::string& definition, const AlterRoutine& change) {
   const Tree tree = must(unplaced(Tree::of(definition)));
-  const auto before = routine_options(tree.root()["options"], definition);
+  const auto before = routine_options(tree.root(), definition);
   sql::Edits edits{definition};
-  const size_t first = before.empty() ? options_end(definition, 0) : before.front().offset;
+  const size_t first = before.empty() ? options_end(tree.root(), definition) : before.front().offset;
   for (const RoutineOption& option : change.options) edits.insert(first, option.text.empty() ? "" : option.text + " ");
   for (const RoutineOption& old : before) {
     const auto replaces = [&](const RoutineOption& one) {
@@ -119,6 +119,7 @@ void ObjectDefiner::step(const std::string& table, const RenameTrigger& change) 
     std::string text = command ? dependencies.parts_of(trigger->id).front().text.source : trigger->sql;
     text = with_trigger_name(std::move(text), stored(change.new_name));
     texts.push_back({trigger->id, command ? must(TriggerCommand::read(text)).text_in_place_of(*trigger) : text});
+    stating(texts.back().sql, {trigger->identity.kind, "", change.new_name});
   }
   if (texts.empty()) stop("42704", is_missing(noun + " \"" + change.name + "\" for table", table));
   restate(texts);
@@ -130,12 +131,12 @@ void ObjectDefiner::step(const std::string&, const MoveParts& change) {
   const auto moved = [&](const std::string& name) { return define::beside(*schema, table.name, place_of(*schema, name).name); };
   const sql::ParsedStatement s = sql::parse_statement(table.sql);
   sql::Edits edits{table.sql};
-  for (size_t i = 1; i < s.tokens.size(); ++i)
-    if (s.is(i - 1, "CONSTRAINT") && place_of(*schema, s.name(i)).name != s.name(i))
+  for (const size_t i : descriptor_of(table).constraint_names)
+    if (place_of(*schema, s.name(i)).name != s.name(i))
       edits.replace(s.tokens[i].offset, s.tokens[i].end(), sql::quote_name(moved(s.name(i))));
   std::vector<sql::Restatement> texts{{table.id, edits.apply()}};
   for (const sql::Index& index : table.indexes)
-    if (!index.sql.empty()) texts.push_back({index.id, with_index_name(index.sql, moved(index.name))});
+    if (!index.sql.empty()) texts.push_back({index.id, stating(with_index_name(index.sql, moved(index.name)), index.identity)});
   restate(texts);
   for (const std::string& sequence : sql::sequences_of(*schema, table))
     perform_all({fmt::format("ALTER SEQUENCE {} SET SCHEMA {}", qualified_name(*schema, sequence),
@@ -161,9 +162,14 @@ void ObjectDefiner::step(const std::string& space, const RenameSchema& change) {
   for (const auto& [id, view] : before->objects()) {
     const std::string name = left_in(schema()->objects(), id);
     const auto stored_name = is_routine(view) ? sql::stored_name_of_routine : sql::stored_name_of;
-    if (!name.empty()) step(name, RenameObject{stored_name(*schema(), {change.name, view.identity.name})});
+    if (name.empty()) continue;
+    const sql::ObjectIdentity identity{view.kind(), change.name, view.identity.name};
+    const std::string moved = stored_name(*schema(), identity.place());
+    state().identities.push_back({moved, identity});
+    step(name, RenameObject{moved});
   }
   const sql::SchemaObject made = *schema()->find_namespace(change.name);
+  stating(made.sql, made.identity);
   execute_own("DROP VIEW " + sql::quote_name(made.name));
   restate({{old->id, made.sql}});
 }
@@ -191,11 +197,12 @@ void ObjectDefiner::step(const std::string& name, const DeferForeignKey& change)
   const sql::ParsedStatement s = sql::parse_statement(table.sql);
   for (const auto& [constraint, span] : sql::named_constraints(table, sql::foreign_keys(*schema, table))) {
     if (sql::name_within(table, constraint) != change.name) continue;
-    if (sql::find_word(s, span, "REFERENCES") == span.last)
+    const auto& keys = descriptor_of(table).foreign_keys;
+    const auto key = std::ranges::find(keys, span.first, [](const auto& one) { return one.tokens.first; });
+    if (key == keys.end())
       stop("42809", fmt::format(R"(constraint "{}" of relation "{}" is not a foreign key constraint)", change.name, name));
-    const size_t word = sql::find_word(s, span, "DEFERRABLE");
     sql::Edits edits{table.sql};
-    edits.replace(s.tokens[word - (s.is(word - 1, "NOT") ? 2 : 1)].end(), s.tokens[span.last - 1].end(),
+    edits.replace(s.tokens[key->deferral.first - 1].end(), s.tokens[span.last - 1].end(),
                   change.deferred     ? " DEFERRABLE INITIALLY DEFERRED"
                   : change.deferrable ? " DEFERRABLE"
                                       : "");
@@ -231,7 +238,8 @@ void ObjectDefiner::step(const std::string& name, const AdoptIndex& change) {
                                     sql::quote_name(wanted), change.primary ? "PRIMARY KEY" : "UNIQUE", columns,
                                     change.deferrable ? " DEFERRABLE" : "", change.deferred ? " INITIALLY DEFERRED" : "")});
   }
-  const std::string text = with_index_name(index->sql, define::beside(*schema, name, wanted));
+  const std::string text =
+      stating(with_index_name(index->sql, define::beside(*schema, name, wanted)), {sql::ObjectKind::constraint, "", wanted});
   restate({{index->id, sql::with_role(text, sql::Uniqueness::Role::constraint)}});
 }
 

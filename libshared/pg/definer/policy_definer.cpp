@@ -8,7 +8,7 @@
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
-#include "pg/translate/folding.hpp"
+#include "pg/parse/folding.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/translate/temporary_names.hpp"
 #include "pg/type/namespaces.hpp"
@@ -22,22 +22,16 @@ namespace {
 /// A policy means the same to every session, so names that `path` finds outside of public get their schema.
 std::string with_schemas(const std::string& expression, const std::string& table, const sql::Schema& schema,
                          const std::vector<std::string>& path) {
+  constexpr size_t tail = std::string_view{"\n)"}.size();
+  const std::string query = folded(policy_query(schema, table, expression));
+  const size_t begin = folded(policy_query(schema, table, "")).size() - tail;
   const auto resolved = [&](const std::vector<std::string>& schemas) {
-    const std::string query = folded(policy_query(schema, table, expression));
-    auto edits = qualified_names(query, schema, schemas);
-    return edits ? edits->apply() : query;
+    return qualified_names(query, schema, schemas, Spelling::qualified)
+        .value_or(sql::Edits{query})
+        .apply(begin, query.size() - tail);
   };
-  const std::string query = resolved(path);
-  if (query == resolved({})) return expression;
-  const sql::ParsedStatement s = sql::parse_statement(query);
-  const size_t open = sql::find_word(s, {0, s.tokens.size()}, "WHERE") + 1;
-  sql::Edits edits{query};
-  for (size_t i = open; i < s.tokens.size(); ++i) {
-    const std::string name = s.tokens[i].kind == sql::TokenKind::quoted ? s.name(i) : "";
-    if (const Place place = place_of(schema, name); place.schema != "public")
-      edits.replace(s.tokens[i].offset, s.tokens[i].end(), shown_place(place, true));
-  }
-  return edits.apply(s.tokens[open].end(), query.size() - std::string_view{"\n)"}.size());
+  const std::string found = resolved(path);
+  return found == resolved({}) ? expression : found;
 }
 
 }  // namespace

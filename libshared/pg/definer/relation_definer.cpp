@@ -142,14 +142,14 @@ std::string RelationDefiner::run_create(const Statement& statement, std::span<co
 
 bool RelationDefiner::index_partition(const std::string& create) {
   const sql::ParsedStatement s = sql::parse_statement(create);
-  const size_t on = sql::find_word(s, {0, s.tokens.size()}, "ON");
   const auto schema = this->schema();
-  const auto partition = s.head.tag == "CREATE INDEX" ? Partition::find(*schema, s.name(on + 1)) : std::nullopt;
+  const auto partition = s.head.tag == "CREATE INDEX" ? Partition::find(*schema, s.own_name(s.head.on_table)) : std::nullopt;
   if (!partition) return false;
   std::vector<std::string> columns;
-  for (const sql::TokenSpan part : sql::split_row(s, {on + 3, s.tokens.size() - 1})) columns.push_back(sql::unquote(s.cut(part)));
+  const auto index = sql::IndexDescriptor::decode(create);
+  for (const std::string& key : index.columns) columns.push_back(sql::unquote(key));
   const bool implied = s.is(1, "UNIQUE") && is_unique_in(*schema->find_table(partition->parent), columns);
-  if (!implied || !sql::IndexDescriptor::decode(create).is_constraint()) execute_own(index_on_parent(create, *partition));
+  if (!implied || !index.is_constraint()) execute_own(index_on_parent(create, *partition));
   return true;
 }
 

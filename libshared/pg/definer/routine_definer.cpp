@@ -10,6 +10,7 @@
 #include "pg/define/partition.hpp"
 #include "pg/define/read_definition.hpp"
 #include "pg/definer/planned_change.hpp"
+#include "pg/depend/mentions.hpp"
 #include "pg/parse/block.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/parse/tree.hpp"
@@ -129,19 +130,15 @@ void check_columns(const TriggerCommand& command, const sql::Table& table) {
   const auto absent = [&](const std::string& column) {
     stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", column, table.name));
   };
-  const sql::ParsedStatement s = sql::parse_statement(command.condition);
-  for (const sql::RowReference& row : sql::row_references(s, s.all())) {
+  for (const TriggerCommand::RowField& row : command.row_fields) {
     if (!command.each_row) stop("42P17", "statement trigger's WHEN condition cannot reference column values");
     if (const std::string event = row.is_new ? "DELETE" : "INSERT"; std::ranges::count(command.events, event) > 0)
       stop("42P17", fmt::format("{} trigger's WHEN condition cannot reference {} values", event, row.is_new ? "NEW" : "OLD"));
     if (row.column != "*" && !sql::same_name(row.column, "tableoid") && table.find_column(row.column) == nullptr)
       absent(row.column);
   }
-  for (const std::string& event : command.events) {
-    const sql::ParsedStatement update = sql::parse_statement(event);
-    for (size_t i = 2; i < update.tokens.size(); i += 2)
-      if (table.find_column(update.name(i)) == nullptr) absent(update.name(i));
-  }
+  for (const std::string& column : command.columns)
+    if (table.find_column(column) == nullptr) absent(column);
 }
 
 std::string stored_rule(std::string_view name, std::string_view table) {
@@ -235,8 +232,7 @@ void RoutineDefiner::renew_copies(const Routine& routine) {
     try {
       changes.replace(renewed_expressions(*schema, table, schemas().search_path(*schema)), {}, {});
     } catch (const queries::Refusal& refusal) {
-      const auto names_it = [&](const std::string& sql) { return sql::may_name(sql, place_of(*schema, routine.name).name); };
-      if (names_it(table.sql) || std::ranges::any_of(table.indexes, names_it, &sql::Index::sql))
+      if (depend::Candidates{*schema, routine.name}.include(table))
         notice(
             Severity::warning, "01000",
             fmt::format("table {} keeps the former definition of {}: {}", table.name, routine.name, refusal.error.error.message));
@@ -301,7 +297,7 @@ std::string RoutineDefiner::define_routine(const TriggerCommand& command, bool a
   const sql::Table* const table = schema->find_table(command.table);
   const bool temporary = table != nullptr && table->id >= temporary_ids;
   const std::vector<std::string> made = trigger_statements(command);
-  statements.insert(statements.end(), made.begin(), made.end());
+  for (const std::string& text : made) statements.push_back(stating(text, {sql::ObjectKind::trigger, "", command.name}));
   run_together(statements, alone);
   if (!temporary) return "CREATE TRIGGER";
   forget_temporary(command.name, command.table);
@@ -344,6 +340,7 @@ std::string RoutineDefiner::define_routine(const RuleCommand& command, bool alon
   else if (command.statements.empty()) text += " SELECT 1;";
   std::vector statements{
       must(trigger_in_sqlite({text += " END", *schema, state().settings.zone(), schemas().search_path(*schema)}))};
+  stating(statements.front(), {sql::ObjectKind::rule, "", command.name});
   if (command.replaces && !has_trigger_in_other_case(*schema, stored_rule(command.name, command.table)))
     statements.insert(statements.begin(), "DROP TRIGGER IF EXISTS " + name);
   const auto done = define::caught([&] { run_together(statements, alone); });

@@ -41,13 +41,14 @@ std::string SchemaDefiner::create_schema(const SchemaCommand& command, bool alon
                                 : find_namespace(*schema, name) != nullptr;
   if (exists || (is_public && command.conditional)) skip(command.conditional, "42P06", exists_already("schema", name));
   if (exists || is_public) return "CREATE SCHEMA";
-  if (sql::implied_schema(name + ".") != name || name.starts_with("pg_"))
+  if (!sql::can_name_namespace(name) || name.starts_with("pg_"))
     stop("42939", fmt::format("schema name \"{}\" is not supported", name),
          "take one without a point that does not begin with pg_");
   const bool own = is_own(alone);
   const auto roles = state().roles();
   const bool gives = roles && roles->find(command.owner) != nullptr;  // scripts name owners that there are elsewhere
-  run_together({sql::new_namespace(*schema, name)}, alone && command.elements.empty() && !gives);
+  run_together({stating(sql::new_namespace(*schema, name), {sql::ObjectKind::schema, "", name})},
+               alone && command.elements.empty() && !gives);
   create_elements(command);
   if (gives) execute(giving_statements(*this->schema(), name, command.owner));
   if (own) commit();
@@ -113,7 +114,8 @@ std::string SchemaDefiner::create_extension(const std::string& name, bool alone)
   const Extension& extension = *find_extension(name);
   if (extension.is_language() || schema()->find_object(extension.note()) != nullptr)
     return skip(true, "42710", exists_already("extension", name)), "CREATE EXTENSION";
-  const std::string note = sql::ExtensionDescriptor{name, std::string{extension.version}}.encode();
+  const std::string note = stating(sql::ExtensionDescriptor{name, std::string{extension.version}}.encode(),
+                                   {sql::ObjectKind::extension, "public", name});
   if (const auto made = define::caught([&] { run_together({note}, alone); }); !made && made.error().sqlstate != "42501")
     must(made);
   return "CREATE EXTENSION";

@@ -8,6 +8,7 @@
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/definer/planned_change.hpp"
+#include "pg/depend/mentions.hpp"
 #include "pg/query/tree/sqlite_forms.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
@@ -46,7 +47,10 @@ bool has_marked_column(const ConstraintView& constraint) {
 }
 
 void check_columns_are_marked(const Domain& domain, const sql::Schema& schema) {
-  for (const ConstraintView& constraint : constraints_around(schema, {domain.constraint()}))
+  const auto has_its_check = [name = domain.constraint()](const sql::Table& table) {
+    return std::ranges::count(descriptor_of(table).checks, name, &sql::TableDescriptor::Check::name) > 0;
+  };
+  for (const ConstraintView& constraint : constraints_where(schema, Parentheses::all, has_its_check))
     if (constraint.name == domain.constraint() && !has_marked_column(constraint))
       stop("2BP01", "cannot drop type " + domain.name + " because other objects depend on it",
            "a column of table " + constraint.table->name + " does: drop it first");
@@ -208,10 +212,11 @@ std::string TypeDefiner::define_domains(const DomainCommand& command, bool alone
 /// Stored values of a row type are texts with a place for each field.
 void TypeDefiner::follow_row_type(const sql::Table& table, bool adds) {
   const auto schema = with_temporaries();
+  const depend::Candidates candidates{*schema, table.name};
   const auto names_it = [&](const auto& other) {
-    return other.first != table.id && sql::may_name(other.second.sql, table.name) && !Partition::find(*schema, other.second.name);
+    return other.first != table.id && candidates.include(other.second) && !Partition::find(*schema, other.second.name);
   };
-  if (std::ranges::none_of(schema->tables, names_it) && std::ranges::none_of(schema->objects(), names_it)) return;
+  if (std::ranges::none_of(schema->tables, names_it) && std::ranges::none_of(schema->types, names_it)) return;
   const auto type = made_type(*schema, table.name);
   std::vector<std::pair<std::string, std::string>> columns;
   bool is_nested = type && stores_type(*schema, type->type);

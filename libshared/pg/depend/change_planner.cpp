@@ -79,7 +79,7 @@ class ChangePlanner {
     return Fate::refuse;
   }
 
-  /// SQLite renames tables and their columns in all that it runs. Tokens tell views and routines for certain, but nothing else.
+  /// SQLite renames tables and their columns in all that it runs. A parse tree tells views and routines for certain, but nothing else.
   Fate on_rename_unbound(const Dependent& one, const Change& change) const {
     const sql::SchemaObject* const view = schema_.find_object(change.object);
     if (change.kind == Use::object && one.is_rule && one.owner == change.object) return Fate::print;

@@ -9,7 +9,9 @@
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/refusals.hpp"
+#include "pg/depend/mentions.hpp"
 #include "pg/depend/unbound.hpp"
+#include "pg/parse/layout.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/translate/definition_heads.hpp"
 #include "pg/translate/domain.hpp"
@@ -19,7 +21,6 @@
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/identifier.hpp"
-#include "sql/parse/possible_names.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -138,8 +139,7 @@ const std::vector<Dependent>& Dependencies::parts_of(uint64_t id) {
 }
 
 std::vector<const Dependent*> Dependencies::dependents(const std::string& object, bool in_tables) {
-  const std::string_view name = place_of(schema(), object).name;
-  const auto may_name = [&](const std::string& text) { return sql::may_have_name(text, name); };
+  const Candidates candidates{schema(), object};
   // A text that has no binding uses a type by any column or function that has it.
   const bool is_type =
       stored_.find_type(object) != nullptr && stored_.find_table(object) == nullptr && made_type(stored_, object);
@@ -150,13 +150,13 @@ std::vector<const Dependent*> Dependencies::dependents(const std::string& object
       if (std::ranges::any_of(part.text.references, is_it)) out.push_back(&part);
   };
   for (const auto& [id, table] : stored_.tables)
-    if (in_tables && (may_name(table.sql) || std::ranges::any_of(table.indexes, may_name, &sql::Index::sql))) look_at(id);
+    if (in_tables && candidates.include(table)) look_at(id);
   for (const auto& [id, table] : schema().tables)
     if (in_tables && is_type && id >= temporary_ids && !table.sql.empty()) look_at(id);
   for (const auto& [id, view] : stored_.objects())
-    if (is_type || may_name(view.sql)) look_at(id);
+    if (is_type || candidates.include(view)) look_at(id);
   for (const auto& [id, trigger] : stored_.triggers)
-    if (is_type || may_name(trigger.sql)) look_at(id);
+    if (is_type || candidates.include(trigger)) look_at(id);
   return out;
 }
 
@@ -254,7 +254,7 @@ Dependent Dependencies::read_query(const sql::View& view) const {
 Dependent Dependencies::read_routine(const sql::SchemaObject& view) const {
   const Routine routine = Routine::of(view).value();
   Dependent out = bound({Part::routine, view.name, view.name}, routine.definition, typed_parts(routine.definition));
-  out.text.references.push_back(object_at(view.name, {token_behind(out.text.source, behind_create(out.text.source))}));
+  out.text.references.push_back(object_at(view.name, {CommandLayout::of(SourceText{out.text.source}).object.begin}));
   if (routine.aggregate) add_aggregate_parts(routine, schema(), out.text);
   return out;
 }
@@ -293,11 +293,11 @@ Dependent Dependencies::read_trigger(const sql::Trigger& trigger) const {
   };
   Dependent out = bound({Part::trigger, trigger.name, trigger.table, command.name},
                         present_definition(command, trigger.table, stored_), write);
-  const TriggerNames names = TriggerNames::of(out.text.source);
+  const TriggerLayout names = TriggerLayout::of(SourceText{out.text.source});
   std::vector<sql::Reference>& references = out.text.references;
-  references.push_back(object_at(trigger.table, {names.table}));
-  references.push_back(object_at(command.function + "()", {names.function}));
-  for (const auto& [name, offset] : names.columns) references.push_back({Use::column, trigger.table, name, name, {offset}});
+  references.push_back(object_at(trigger.table, {names.table.begin}));
+  references.push_back(object_at(command.function + "()", {names.function.begin}));
+  for (const PlacedName& one : names.columns) references.push_back({Use::column, trigger.table, one.name, one.name, {one.begin}});
   return out;
 }
 

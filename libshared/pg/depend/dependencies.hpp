@@ -1,7 +1,7 @@
 // What the objects of one version of a schema use, and what uses them.
 //
 // A view has its references stored. Other definitions, and the views of earlier releases, are bound when they are first asked for, and only
-// if their text can concern the object in question. So a change among many objects costs little more than a look at each.
+// if they mention the object in question (mentions.hpp). So a change among many objects costs little more than a look at each.
 #pragma once
 
 #include <map>

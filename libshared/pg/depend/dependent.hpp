@@ -35,7 +35,7 @@ struct Dependent {
     source,   // PostgreSQL's words, from which the stored text is made
     open,     // the same, of a view that has no binding and may be meant to show new columns
     sql,      // the stored expression itself, which both dialects read alike
-    unbound,  // only references, which its tokens suggest: it is in SQLite's dialect, or its source is lost
+    unbound,  // only references, which its parse tree suggests: it is in SQLite's dialect, or its source is lost
   };
 
   Kind kind = Kind::view;

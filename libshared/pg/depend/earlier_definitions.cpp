@@ -21,13 +21,11 @@ namespace ddb::pg::depend {
 
 namespace {
 
-/// The functions and collations that stored SQL needs, and keywords before parentheses.
-std::set<std::string> vocabulary_of(std::string_view sql) {
-  const sql::ParsedStatement s = sql::parse_statement(sql);
-  std::set<std::string> out;
-  for (size_t i = 1; i < s.tokens.size(); ++i)
-    if (s.is_name(i) && (s.symbol(i + 1, "(") || s.is(i - 1, "COLLATE"))) out.insert(sql::to_lower(s.name(i)));
-  return out;
+/// Whether today's translation needs a function or a collation that the stored one does not.
+bool computes_otherwise(const sql::ExpressionUses& stored, std::string_view translation) {
+  const auto uses = sql::ExpressionUses::decode(sql::parse_statement(translation), 1);
+  return !std::ranges::includes(stored.collations, uses.collations) ||
+         !std::ranges::all_of(uses.functions, [&](const auto& one) { return stored.functions.contains(one.first); });
 }
 
 class EarlierBinder {
@@ -53,7 +51,7 @@ class EarlierBinder {
     if (text.is_bound() || text.query.source.empty()) return;
     const auto bound = adopted_view(text, {.text = "", .schema = schema_});
     if (!bound || !bound->is_bound()) return;
-    if (!std::ranges::includes(vocabulary_of(text.sql), vocabulary_of(bound->sql))) out_.outdated_views.push_back(view.id);
+    if (computes_otherwise(descriptor_of(view).uses, bound->sql)) out_.outdated_views.push_back(view.id);
     else if (!lists_all_columns(text.query.source)) restate(view, bound->encode());
   }
 

@@ -178,11 +178,12 @@ class Reprinter {
   }
 
   void rename_tokens(std::string& sql) const {
+    const sql::ParsedStatement s = sql::parse_statement(sql);
     sql::Edits edits{sql};
     for (const sql::Reference& use : suggested_references(sql, "", before_)) {
       const std::string name = plan_.new_name(use.object);
       for (const size_t offset : name == use.object ? std::vector<size_t>{} : use.offsets)
-        edits.replace(offset, sql::Lexer{sql, offset}.next().end(),
+        edits.replace(offset, std::ranges::upper_bound(s.tokens, offset, {}, &sql::Token::end)->end(),
                       sql[offset] == '\'' ? sql::quote_text(name) : sql::quote_name(name));
     }
     sql = edits.apply();

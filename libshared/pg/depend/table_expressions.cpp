@@ -1,9 +1,9 @@
 #include "pg/depend/table_expressions.hpp"
 
-#include "pg/define/names.hpp"
 #include "pg/translate/expression_words.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg::depend {
 
@@ -29,17 +29,14 @@ std::vector<TableExpression> expressions_of(const sql::Table& table) {
   std::vector<TableExpression> out;
   if (table.text || table.sql.empty()) return out;
   const sql::ParsedStatement s = sql::parse_statement(table.sql);
-  for (const sql::Column& column : table.columns) {
-    if (column.generated != sql::Generated::no) {
-      const auto [open, behind] = generation_span(s, column.name);
-      out.push_back({Dependent::Kind::generated, column.name, s.cut({open + 1, behind - 1})});
-    } else if (const auto value = column.default_sql.empty() ? sql::TokenSpan{} : sql::default_span(s, column.name);
-               !value.empty()) {
-      out.push_back({Dependent::Kind::default_value, column.name, s.cut(value)});
-    }
+  const sql::TableDescriptor& declared = descriptor_of(table);
+  for (const auto& column : declared.columns) {
+    if (!column.generation.empty()) out.push_back({Dependent::Kind::generated, column.name, s.cut(column.generation_tokens)});
+    if (!column.default_value.empty()) out.push_back({Dependent::Kind::default_value, column.name, s.cut(column.default_value)});
   }
-  for (const auto& [name, span] : sql::named_constraints(table, {}))
-    out.push_back({Dependent::Kind::check, name, s.cut({sql::find_word(s, span, "CHECK") + 2, span.last - 1})});
+  const auto named = sql::named_constraints(table, {});
+  for (size_t i = 0; i < named.size(); ++i)
+    out.push_back({Dependent::Kind::check, named[i].name, s.cut(declared.checks[i].condition)});
   for (const sql::Index& index : table.indexes) add_index_expressions(index, out);
   return out;
 }

@@ -1,4 +1,4 @@
-// What a text uses whose names cannot be bound, as far as its tokens tell. That may be too much, so no column or label is renamed by it.
+// What a text uses whose names cannot be bound, as far as its parse tree tells. That may be too much, so no column or label is renamed by it.
 #pragma once
 
 #include <string_view>

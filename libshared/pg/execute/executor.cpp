@@ -9,6 +9,7 @@
 #include "base/cause.hpp"
 #include "pg/execute/modifying_ctes.hpp"
 #include "pg/execute/statement_traits.hpp"
+#include "pg/parse/parameters.hpp"
 #include "sql/parse/rewriter.hpp"
 
 namespace ddb::pg {
@@ -160,12 +161,13 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
   const bool changes = changes_rows(statement);
   const auto of_caller = changes && connection_->is_running() ? std::optional{switches_.told()} : std::nullopt;
   auto ready = planner_.add_functions_for(statement);
-  if (ready && statement.locks()) ready = connection_->may_lock_rows(statement.written.locked);  // it may be a part of another
+  const bool locks = statement.locks() && (statement.written.view_locks.empty() || !state_.settings.parsed().read_only);
+  if (ready && locks) ready = statement.may_lock(connection_.session());  // it may be a part of another
   if (ready && changes) ready = planner_.check_target(statement);
   if (ready && !connection_->is_running()) ready = connection_.isolate();
   if (ready && changes && switches_.any()) ready = switches_.mind(statement.head.changed);
   if (!ready) return std::unexpected(ready.error());
-  options.locks = statement.written.lock_mode;
+  options.locks = locks ? statement.written.lock_mode : env::LockMode::none;
   options.effects = statement.written.effects;
   connection_->only_under(state_.locks.lease());
   transaction_.note_statement();

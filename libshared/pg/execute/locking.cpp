@@ -207,8 +207,8 @@ void Locking::choose_rows(const LockingQuery& query, env::LockMode mode, std::ve
   const bool changed = connection_->changed_roles() || connection_->has_changed(sql::row_prefix(stored)) ||
                        std::ranges::any_of(schemas_.temporary_tables(),
                                            [&](const sql::Table& one) { return sql::same_name(one.name, query.table); });
-  sql::Session* const scout = changed ? &connection_.session() : must(connection_.open_scout(few.sql));
-  must(planner_.add_functions_for(few.sql));
+  sql::Session* const scout = changed ? &connection_.session() : must(connection_.open_scout(few.table_functions));
+  must(planner_.add_functions(few.table_functions));
   std::vector<std::vector<codec::Value>> waiting;
   size_t looked_at = 0;
   const auto look = [&](const std::string& text) {  // false: there are enough
@@ -239,9 +239,10 @@ void Locking::choose_rows(const LockingQuery& query, env::LockMode mode, std::ve
 /// The scout sees the newest rows, and what it reads is no part of the transaction.
 std::vector<WantedRows::Key> Locking::wanted_rows(const queries::Printed& query, std::span<const sql::Parameter> parameters,
                                                   bool sees_own_writes) {
-  sql::Session* const session =
-      sees_own_writes || connection_->changed_roles() ? &connection_.session() : must(connection_.open_scout(query.sql));
-  must(planner_.add_functions_for(query.sql));
+  sql::Session* const session = sees_own_writes || connection_->changed_roles()
+                                    ? &connection_.session()
+                                    : must(connection_.open_scout(query.table_functions));
+  must(planner_.add_functions(query.table_functions));
   (void)connection_.wanted_rows().take();
   NoRows none;
   must(session->execute(query.sql, first_parameters(parameters, query.parameters), none));

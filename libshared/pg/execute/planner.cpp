@@ -9,8 +9,8 @@
 #include "pg/execute/read_statement.hpp"
 #include "pg/execute/setting_commands.hpp"
 #include "pg/execute/statement_traits.hpp"
+#include "pg/parse/parameters.hpp"
 #include "pg/parse/scan.hpp"
-#include "pg/translate/folding.hpp"
 #include "sql/parse/effects.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
@@ -71,9 +71,6 @@ SqlResult<std::shared_ptr<Statement>> Planner::read(std::string_view text, std::
 SqlResult<std::shared_ptr<Statement>> Planner::read(Reading reading) {
   if (nests_too_deeply(reading.text))
     return refuse("54001", "stack depth limit exceeded", "the statement has too many parentheses within each other");
-  if (schemas_.has_partitions())
-    if (auto whole = reads_all_partitions(reading.text, reading.schema, reading.path); !whole)
-      return std::unexpected(whole.error());
   std::optional<SqlError> broken;  // what went wrong with the session, and not with a statement
   reading.describe = [&](const std::string& sql) -> SqlResult<std::vector<sql::ColumnInfo>> {
     auto ready = transaction_.has_failed() ? aborted() : transaction_.ready_session();
@@ -85,10 +82,10 @@ SqlResult<std::shared_ptr<Statement>> Planner::read(Reading reading) {
       broken = described.error();
     return std::unexpected(described.error());
   };
-  std::map<std::string, std::string> stated;
-  reading.stated_schemas = &stated;
-  auto made = read_statement(reading);
-  if (made && !stated.empty()) (*made)->stated_schemas = std::move(stated);
+  sql::StatedIdentities stated;
+  reading.identities = &stated;
+  auto made = read_statement(reading, schemas_.has_partitions());
+  if (made && !stated.empty()) (*made)->identities = std::move(stated);
   if (broken) return std::unexpected(*std::move(broken));
   if (!made && transaction_.has_failed() && made.error().sqlstate != "42601") return aborted();
   return made;
@@ -178,13 +175,12 @@ SqlResult<void> Planner::may_run(const Statement& statement) const {
     return refuse("25006", "cannot execute this statement in a read-only transaction");
   }
   if (!statement.written.effects.locks_rows) return {};
-  const bool only_by_views = statement.written.locked.empty();
-  if (only_by_views && !state_.settings.parsed().strict) return {};  // releases have read them
+  const bool is_lenient = statement.written.locked.empty() && !state_.settings.parsed().strict;
+  if (is_lenient && state_.settings.parsed().read_only) return {};  // it reads views without their locks
   if (state_.settings.parsed().read_only && statement.kind != StatementKind::explain)
     return refuse("25006", "cannot lock rows in a read-only transaction");
-  if (only_by_views) return {};
   if (auto opened = connection_.open(); !opened) return opened;
-  return connection_->may_lock_rows(statement.written.locked);
+  return statement.may_lock(connection_.session());
 }
 
 /// A prepared statement is valid while this pointer stays the same.
@@ -235,16 +231,16 @@ SqlResult<void> Planner::prepare(const std::string& name, std::vector<uint32_t> 
   return prepared_.keep(name, *std::move(statement));
 }
 
-SqlResult<void> Planner::add_functions_for(const Statement& statement) {
-  return add_functions_for(statement.has_table_functions ? statement.sql() : std::string_view{});
-}
+SqlResult<void> Planner::add_functions_for(const Statement& statement) { return add_functions(statement.table_functions); }
 
-SqlResult<void> Planner::add_functions_for(std::string_view sql) {
-  bool added = sql.empty() || connection_.add_table_functions(sql);
+SqlResult<void> Planner::add_functions_for(std::string_view sql) { return add_functions(TableFunctions::called_by(sql)); }
+
+SqlResult<void> Planner::add_functions(std::span<const std::string> names) {
+  bool added = names.empty() || connection_.add_table_functions(names);
   if (auto schema = schemas_.schema(); schema != known_views_) {
     materialized_ = false;
     for (const auto& [id, view] : schema->objects()) {
-      added = connection_.add_table_functions(view.sql) && added;
+      added = connection_.add_table_functions(TableFunctions::called_by(view)) && added;
       materialized_ = materialized_ || !materialized_by(view).empty();
     }
     known_views_ = std::move(schema);

@@ -46,6 +46,7 @@ class Planner {
   /// Before SQLite plans SQL: adds the table functions that it and the schema's views call (table_functions.hpp).
   SqlResult<void> add_functions_for(std::string_view sql);
   SqlResult<void> add_functions_for(const Statement& statement);
+  SqlResult<void> add_functions(std::span<const std::string> names);
   /// As of the last add_functions_for(). 42809: the statement changes a materialized view.
   SqlResult<void> check_target(const Statement& change) const;
   /// A change with the checks of define/checked_change.hpp; nullopt: it needs none.

@@ -2,12 +2,13 @@
 
 #include "pg/define/exact_names.hpp"
 #include "pg/define/long_names.hpp"
+#include "pg/define/partition_table.hpp"
 #include "pg/define/read_command.hpp"
 #include "pg/define/read_definition.hpp"
+#include "pg/parse/folding.hpp"
+#include "pg/parse/respelling.hpp"
 #include "pg/parse/scan.hpp"
-#include "pg/translate/folding.hpp"
 #include "pg/translate/query_reader.hpp"
-#include "pg/translate/respelling.hpp"
 #include "pg/translate/temporary_names.hpp"
 #include "pg/type/values.hpp"
 #include "sql/tsearch/missing_library.hpp"
@@ -41,18 +42,20 @@ SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, Sq
   return Statement::of(reading.text, *std::move(written));
 }
 
-SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading) try {
+SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading, bool has_partitions) try {
   if (auto checked = check_utf8(reading.text); !checked) return std::unexpected(checked.error());
   auto tree = Tree::of(reading.text);
   // libpg_query refuses a comment within NOT IN, WITH TIME ZONE and other pairs of words for which it looks ahead.
   if (!tree && may_have_comments(reading.text)) tree = Tree::of(without_comments(reading.text));
   const auto plain = tree ? without_database_names(tree->root(), reading) : std::nullopt;
   if (!plain) return std::unexpected(plain.error());
-  if (const auto text = *plain || !tree ? *plain : with_known_lengths(reading)) {
+  if (const auto text = *plain || !tree ? *plain : with_known_lengths(tree->root(), reading)) {
     Reading again = reading;
     again.text = *text;
-    return read_statement(again);
+    return read_statement(again, has_partitions);
   }
+  if (auto whole = tree && has_partitions ? reads_all_partitions(tree->root(), reading) : SqlResult<void>{}; !whole)
+    return std::unexpected(whole.error());
   if (auto exact = tree ? check_exact_names(tree->root(), reading) : SqlResult<void>{}; !exact)
     return std::unexpected(exact.error());
   if (is_query(reading.text) && !(tree && into_clause(tree->root()))) return query_statement(reading, std::move(tree));

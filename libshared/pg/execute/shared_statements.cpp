@@ -23,6 +23,10 @@ bool is_reusable(const Statement& statement) {
          !depends_on_time(statement.text);
 }
 
+std::string unnamed_key(const std::vector<uint32_t>& types, std::string_view text) {
+  return fmt::format("{}\xff{}", text, fmt::join(types, ","));  // no text has that byte
+}
+
 }  // namespace
 
 /// nullptr: a number in it may mean something else than a parameter would.
@@ -54,13 +58,18 @@ bool SharedStatements::repeats(const std::string& key) {
 SqlResult<void> SharedStatements::prepare_unnamed(const std::vector<uint32_t>& types, std::string_view text) {
   if (text.size() > shared_bytes_max || transaction_.has_failed()) return planner_.prepare("", types, text);
   if (auto current = catch_up(text); !current) return current;
-  const std::string key = fmt::format("{}\xff{}", text, fmt::join(types, ","));  // no text has that byte
+  const std::string key = unnamed_key(types, text);
   const auto found = shared_.find(key);
   if (found != shared_.end()) return found->second ? prepared_.keep("", found->second) : planner_.prepare("", types, text);
   if (auto prepared = planner_.prepare("", types, text); !prepared || !repeats(key)) return prepared;
   const std::shared_ptr<Statement>& made = **prepared_.find("");
   shared_.emplace(key, is_reusable(*made) ? made : nullptr);
   return {};
+}
+
+std::shared_ptr<Statement> SharedStatements::peek_unnamed(const std::vector<uint32_t>& types, std::string_view text) const {
+  const auto found = shared_.find(unnamed_key(types, text));
+  return found != shared_.end() ? found->second : nullptr;
 }
 
 std::shared_ptr<Statement> SharedStatements::find(std::string_view text, std::vector<sql::Parameter>& values) {

@@ -31,6 +31,8 @@ class SharedStatements : private SharedStatementsUses {
   std::shared_ptr<Statement> find(std::string_view text, std::vector<sql::Parameter>& values);
   /// As Planner::prepare() with the empty name.
   SqlResult<void> prepare_unnamed(const std::vector<uint32_t>& types, std::string_view text);
+  /// Returns what prepare_unnamed() has kept for this text, which may be outdated; nullptr: nothing.
+  std::shared_ptr<Statement> peek_unnamed(const std::vector<uint32_t>& types, std::string_view text) const;
 
  private:
   /// Forgets all statements if the schema or a setting has changed.

@@ -1,7 +1,7 @@
 #include "pg/execute/statement_traits.hpp"
 
-#include "sql/access/statement.hpp"
 #include "sql/numbering/database_numbers.hpp"
+#include "sql/parse/access_statement.hpp"
 #include "sql/parse/group_request.hpp"
 #include "sql/parse/rewriter.hpp"
 

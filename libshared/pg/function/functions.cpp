@@ -14,12 +14,10 @@
 #include "pg/define/materialized.hpp"
 #include "pg/function/aggregate.hpp"
 #include "pg/function/kernels.hpp"
-#include "pg/parse/scan.hpp"
+#include "pg/parse/layout.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/table_functions.hpp"
 #include "pg/query/tree/type_rules.hpp"
-#include "pg/translate/command_words.hpp"
-#include "pg/translate/definition_heads.hpp"
 #include "pg/translate/definition_source.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/translate/view_source.hpp"
@@ -418,7 +416,7 @@ void routine_definition(const Call& call) {
   const auto routine = find_routine(*call.schema(), call.integer(0));
   if (!routine) return;
   std::string text = routine->definition;
-  const size_t word = behind_create(text), name = token_behind(text, word);
+  const size_t word = CommandLayout::of(SourceText{text}).kind_offset, name = token_behind(text, word);
   const auto schema = call.schema();
   if (const Place place = place_of(*schema, routine->stored_name()); place.name != routine->name)
     text.replace(name, DefinitionSource{text, *schema, std::nullopt}.behind_name(name) - name, shown_place(place, true));

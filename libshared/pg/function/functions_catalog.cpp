@@ -75,8 +75,7 @@ void acl_parts(const Call& call, const std::string& items, int64_t column) {
   Array out;
   for (const auto& element : array_of(items)) {
     const std::string item = element.value_or("");
-    const size_t equals = item.find('=', item.starts_with('"') ? sql::Lexer{item}.next().end() : 0),
-                 slash = item.find('/', equals);
+    const size_t equals = item.find('=', quoted_size(item)), slash = item.find('/', equals);
     if (slash == std::string::npos)
       return call.fail(SqlState::invalid_text_representation, "invalid input syntax for type aclitem: \"" + item + "\"");
     for (size_t i = equals + 1; i < slash; ++i) {

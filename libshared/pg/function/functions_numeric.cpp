@@ -9,6 +9,7 @@
 #include <numeric>
 
 #include "base/text.hpp"
+#include "batch/small_decimal.hpp"
 #include "codec/decimal_order.hpp"
 #include "pg/function/aggregate.hpp"
 #include "pg/function/kernels.hpp"
@@ -16,12 +17,13 @@
 #include "pg/type/decimal.hpp"
 #include "pg/type/money.hpp"
 #include "pg/type/numbers.hpp"
-#include "pg/type/small_decimal.hpp"
 #include "pg/type/types.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
+
+using batch::SmallDecimal;
 
 constexpr std::string_view no_number = "NaN";
 

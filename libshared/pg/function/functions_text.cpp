@@ -178,12 +178,11 @@ SqlResult<Array> parse_identifier(std::string_view text, std::optional<bool> alo
   Array out;
   do {
     rest = trimmed_of(rest, spaces, true, false);
-    const sql::Token token = sql::Lexer{rest}.next();
-    const bool quoted = rest.starts_with('"') && token.kind == sql::TokenKind::quoted;
-    if (!quoted && (rest.empty() || rest.front() == '$' || sql::is_digit(rest.front()))) return refused();
-    out.emplace_back(quoted ? sql::unquote(rest.substr(0, token.size)) : sql::to_lower(take_while(rest, belongs)));
+    const size_t quoted = quoted_size(rest);
+    if (quoted == 0 && (rest.empty() || rest.front() == '$' || sql::is_digit(rest.front()))) return refused();
+    out.emplace_back(quoted > 0 ? sql::unquote(rest.substr(0, quoted)) : sql::to_lower(take_while(rest, belongs)));
     if (out.back() == "") return refused();
-    rest = trimmed_of(rest.substr(quoted ? token.size : 0), spaces, true, false);
+    rest = trimmed_of(rest.substr(quoted), spaces, true, false);
   } while (take_prefix(rest, "."));
   return rest.empty() || alone == false ? SqlResult<Array>{out} : refused();
 }

@@ -93,8 +93,8 @@ std::optional<Scalar> whole_numeric(const KernelCall& call, bool rounds_up) {
 }
 
 std::optional<Scalar> numeric_average(const KernelCall& call) {
-  return kernel_scalar(Op::decimal_divide, {call.aggregate(AggregateFunction::decimal_sum, call[0]),
-                                            call.aggregate(AggregateFunction::count, call[0])});
+  return as_total(kernel_scalar(Op::decimal_divide, {call.aggregate(AggregateFunction::decimal_sum, call[0]),
+                                                     call.aggregate(AggregateFunction::count, call[0])}));
 }
 
 std::optional<Scalar> spread(const KernelCall& call, bool of_sample, bool root) {

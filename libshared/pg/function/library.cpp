@@ -3,7 +3,7 @@
 #include "pg/function/call.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "sql/row/sql_clock.hpp"
-#include "sql/row/sqlite_features.hpp"
+#include "sql/schema_text/sqlite_features.hpp"
 
 namespace ddb::pg {
 

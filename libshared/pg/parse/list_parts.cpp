@@ -3,6 +3,7 @@
 #include <functional>
 
 #include "pg/parse/scan.hpp"
+#include "pg/parse/source_cursor.hpp"
 
 namespace ddb::pg {
 
@@ -61,6 +62,23 @@ std::string text_of_part(std::string_view statement, const std::vector<LongList>
     at = list.commas.back();
   }
   return text.append(statement, at);
+}
+
+std::vector<Extent> rows_to_cut(const SourceText& insert) {
+  constexpr size_t part_tokens = 20'000;
+  SourceCursor cursor{insert};
+  if (!cursor.accept({"INSERT"})) return {};
+  if (cursor.accept({"OR"})) cursor.take();
+  while (cursor.accept({"INTO", "AS"})) cursor.take_name();
+  if (cursor.is({"("})) cursor.take();
+  if (cursor.accept({"OVERRIDING"})) cursor.take(), cursor.accept({"VALUE"});
+  std::vector<Extent> runs;
+  for (size_t limit = 0; cursor.accept({runs.empty() ? "VALUES" : ","}); runs.back().end = cursor.take().end) {
+    if (cursor.token() < limit) continue;
+    runs.push_back({cursor.offset()});
+    limit = cursor.token() + part_tokens;
+  }
+  return !cursor.more() || cursor.is({"ON", "RETURNING", ";"}) ? runs : std::vector<Extent>{};
 }
 
 }  // namespace ddb::pg

@@ -8,6 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "pg/parse/source_text.hpp"
+
 namespace ddb::pg {
 
 struct LongList {
@@ -26,5 +28,8 @@ struct LongList {
 std::vector<LongList> lists_to_cut(std::string_view statement);
 /// Parts count from zero.
 std::string text_of_part(std::string_view statement, const std::vector<LongList>& lists, size_t part);
+
+/// The rows of INSERT ... VALUES, in runs that each fit a tree. Empty: it is another statement.
+std::vector<Extent> rows_to_cut(const SourceText& insert);
 
 }  // namespace ddb::pg

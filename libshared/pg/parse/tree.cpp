@@ -269,6 +269,17 @@ void Node::skip() const {
   for (const Node& child : children_) child.read_ = true, child.skip();
 }
 
+static void add_nodes_with(const Node& node, std::string_view member, std::vector<const Node*>& out) {
+  if (node.peek(member)) out.push_back(&node);
+  for (const Node& child : node) add_nodes_with(child, member, out);
+}
+
+std::vector<const Node*> nodes_with(const Node& root, std::string_view member) {
+  std::vector<const Node*> out;
+  add_nodes_with(root, member, out);
+  return out;
+}
+
 Tree::Tree() : memory_{std::make_unique<Memory>()} {}
 Tree::Tree(Tree&&) noexcept = default;
 Tree& Tree::operator=(Tree&&) noexcept = default;

@@ -6,6 +6,7 @@
 #include <memory>
 #include <span>
 #include <string_view>
+#include <vector>
 
 #include "pg/type/error.hpp"
 
@@ -55,6 +56,9 @@ class Node {
   bool present_ = false;
   mutable bool read_ = false;
 };
+
+/// The nodes at and below `root` that have this member, parents first. Nothing is marked as read.
+std::vector<const Node*> nodes_with(const Node& root, std::string_view member);
 
 /// One statement. Names longer than PostgreSQL's 63 bytes stay whole. Any thread may parse.
 class Tree {

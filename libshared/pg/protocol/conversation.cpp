@@ -52,6 +52,8 @@ bool Conversation::work() {
     if (execute_ && next != nullptr) {  // TB2: what comes next is known
       const Execute execute_now = *std::move(execute_);
       execute_.reset();
+      lookahead_.advance();
+      if (!std::holds_alternative<Sync>(*next) && !std::holds_alternative<Flush>(*next)) announce(execute_now);
       answer(extended_.execute(execute_now, std::holds_alternative<Sync>(*next)));
       continue;
     }
@@ -67,9 +69,16 @@ bool Conversation::work() {
     }
     if (!handle(message)) output_.close();
   }
+  lookahead_.end();
   tell_heard();
   output_.flush();
   return output_.is_open();
+}
+
+void Conversation::announce(const Execute& message) {
+  const Portal* const portal = portals_.contains(message.portal) ? *portals_.find(message.portal) : nullptr;
+  if (portal == nullptr || portal->started || transaction_.has_failed()) return lookahead_.end();
+  lookahead_.announce(*portal->statement, portal->parameters, reader_);
 }
 
 bool Conversation::handle(Message& message) {
@@ -91,7 +100,7 @@ bool Conversation::handle(Message& message) {
           [&](const Describe& describe_now) { return answer(extended_.describe(describe_now, reader_.peek())), true; },
           [&](const Close& close_now) { return answer(extended_.close(close_now)), true; },
           [&](Execute& execute_later) { return execute_ = std::move(execute_later), true; },
-          [&](Flush) { return output_.flush(); },
+          [&](Flush) { return lookahead_.end(), output_.flush(); },
           [&](Sync) { return sync(), true; },
           [&](Terminate) { return false; },
           // A client that has not heard yet that its COPY failed.
@@ -149,6 +158,7 @@ bool Conversation::starts_again(const SqlError& error) {
   if (error.sqlstate != "40001" || !query_->retries || !query_->retries->allows_retry() || output_.leaves() ||
       output_.flushes() != query_->flushes || state_.locks.lasting() != query_->lasting_locks)
     return false;
+  lookahead_.end();
   if (transaction_.in_block()) (void)transaction_.end({.commit = false});
   else transaction_.fail();
   DDB_ASSERT(!transaction_.is_open());
@@ -162,6 +172,7 @@ void Conversation::run_query() {
   while (query_ && query_->next < query_->statements.size()) {
     const std::string_view text = query_->statements[query_->next++];
     const bool alone = query_->statements.size() == 1;
+    lookahead_.advance();
     std::vector<sql::Parameter> values;
     const auto shared = shared_.find(text, values);
     auto statement = shared ? SqlResult<std::shared_ptr<Statement>>{shared} : planner_.read(text);
@@ -174,6 +185,8 @@ void Conversation::run_query() {
       if (done) done = copy_.begin(**statement, *copy, query_->next == query_->statements.size());
       if (done) return;
     } else {
+      if (const auto later = std::span{query_->statements}.subspan(query_->next); !later.empty())
+        lookahead_.announce(**statement, values, later);
       Portal portal{.statement = *statement, .describe = true};
       PortalRows rows{state_, connection_, output_, portal, UINT64_MAX};
       auto tag = runner_.run(**statement, values, rows, alone);
@@ -216,6 +229,7 @@ void Conversation::sync() {
 }
 
 void Conversation::ready() {
+  lookahead_.end();
   for (const auto& [name, value] : state_.settings.take_changes()) put_parameter_status(output_.bytes(), name, value);
   query_.reset();
   tell_heard();
@@ -231,6 +245,7 @@ void Conversation::ready() {
 
 /// `text`: what the client sent, in which the statement begins at `offset`.
 void Conversation::fail(SqlError error, std::string_view text, size_t offset) {
+  lookahead_.end();
   if (output_.leaves()) return transaction_.fail();
   if (state_.surroundings.statements != nullptr) state_.surroundings.statements->add_error(error.sqlstate);
   const bool placed = error.position && !text.empty();

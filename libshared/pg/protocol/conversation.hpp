@@ -14,6 +14,7 @@
 #include "pg/execute/shared_statements.hpp"
 #include "pg/protocol/extended_query.hpp"
 #include "pg/protocol/login.hpp"
+#include "pg/protocol/lookahead.hpp"
 
 namespace ddb::pg {
 
@@ -64,6 +65,7 @@ class Conversation : private ConversationUses {
   };
 
   bool handle(Message& message);
+  void announce(const Execute& message);
   void answer(const SqlResult<void>& done, std::string_view text = {});
   void start(const Startup& message);
   void follow_login();
@@ -77,6 +79,7 @@ class Conversation : private ConversationUses {
   void tell_heard();
 
   MessageReader reader_;
+  Lookahead lookahead_{{state_, connection_, prepared_, planner_, shared_, output_}};
   std::optional<Execute> execute_;  // waits for the message behind it (TB2)
   std::optional<Query> query_;
   bool skipping_ = false;  // until Sync

@@ -8,6 +8,7 @@
 
 #include "base/assert.hpp"
 #include "base/cause.hpp"
+#include "pg/protocol/binary_records.hpp"
 #include "pg/type/numbers.hpp"
 #include "pg/type/values.hpp"
 #include "sql/schema_text/typed_table.hpp"
@@ -136,6 +137,7 @@ SqlResult<void> CopyIn::copy_rows() {
       if (!fields[i]) continue;
       const Format format = copy.command.binary ? Format::binary : Format::text;
       auto value = copy.declared[i].exact ? take_digits(*fields[i], format)
+                   : copy.command.binary && has_records(copy.types[i]) ? take_records(*fields[i], copy.types[i], *copy.schema)
                    : copy.types[i] == oid::interval ? take_fitted(*fields[i], copy.declared[i], format) : take_value(*fields[i], copy.types[i], format, state_.settings.zone());
       if (value) value = fitted(*std::move(value), copy.declared[i]);
       if (value && copy.checks[i]) value = copy.checks[i](codec::to_view(*value));

@@ -17,12 +17,13 @@ namespace {
 /// Rows in COPY's format.
 class CopyRows final : public Receiver {
  public:
-  CopyRows(const Settings& settings, Output& output, const CopyCommand& command, const Statement& statement)
-      : settings_{settings}, output_{output}, command_{command}, statement_{statement} {}
+  CopyRows(const Settings& settings, Output& output, const CopyCommand& command, const Statement& statement,
+           const sql::Session& session)
+      : settings_{settings}, output_{output}, command_{command}, statement_{statement}, session_{session} {}
 
   Result<void> columns(std::span<const sql::ColumnInfo> columns) override {
     if (std::exchange(begun_, true)) return {};  // the query is retried
-    fields_ = fields_of(statement_, columns, {Format::binary}, {});
+    fields_ = fields_of(statement_, columns, {Format::binary}, {}, &session_);
     put_copy_response(output_.bytes(), 'H', fields_.size(), command_.binary ? Format::binary : Format::text);
     Bytes line;
     for (const Field& field : fields_) put_copy_field(line, command_, &field == &fields_.front(), field.name);
@@ -64,6 +65,7 @@ class CopyRows final : public Receiver {
   Output& output_;
   const CopyCommand& command_;
   const Statement& statement_;
+  const sql::Session& session_;
   const Encoding encoding_ = encoding_of(command_, settings_.encoding());
   std::vector<Field> fields_;
   bool begun_ = false;
@@ -80,7 +82,7 @@ Tag copy_out(const CopyCommand& command, const Settings& settings, Planner& plan
       "SELECT " + (names.empty() ? "*" : names) + " FROM " + bound_name(*session.present_schema(), command.table);
   const auto query =
       define::must(command.query.empty() ? planner.read(all) : planner.inner_query(command.query, command.query_offset));
-  CopyRows rows{settings, output, command, *query};
+  CopyRows rows{settings, output, command, *query, session};
   define::must(planner.add_functions_for(query->sql()));
   if (query->locks()) define::must(locking.run(*query, {}, rows, alone));
   else define::must(define::unplaced(session.execute(query->sql(), {}, rows)));

@@ -2,10 +2,31 @@
 
 #include <fmt/format.h>
 
+#include "pg/protocol/binary_records.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg {
+
+SqlResult<std::vector<sql::Parameter>> parameters_of(const Bind& message, const Statement& statement, const SessionState& state) {
+  const auto& types = statement.parameter_types;
+  std::vector<sql::Parameter> parameters(message.values.size());
+  for (size_t i = 0; i < message.values.size(); ++i) {
+    if (!message.values[i]) continue;
+    const auto& formats = message.parameter_formats;
+    const Format format = formats.empty() ? Format::text : formats.size() == 1 ? formats[0] : formats[i];
+    const bool exact = types[i] == oid::numeric && statement.written.parameters.contains(i + 1);
+    auto value = exact ? take_digits(*message.values[i], format)
+                 : format == Format::binary && has_records(types[i]) ? take_records(*message.values[i], types[i], *state.environment.whole_schema())
+                 : take_value(*message.values[i], types[i], format, state.settings.zone());
+    if (!value) {
+      value.error().error.hint = fmt::format("it is the value of ${}", i + 1);
+      return std::unexpected(value.error());
+    }
+    parameters[i].value = *std::move(value);
+  }
+  return parameters;
+}
 
 SqlResult<void> ExtendedQuery::parse(const Parse& message) {
   if (auto valid = check_utf8(message.sql); !valid) return valid;
@@ -29,20 +50,9 @@ SqlResult<void> ExtendedQuery::bind(Bind& message) {
                                        message.statement, types.size()));
   }
   if (auto runs = planner_.may_run(statement); !runs) return runs;
-  std::vector<sql::Parameter> parameters(message.values.size());
-  for (size_t i = 0; i < message.values.size(); ++i) {
-    if (!message.values[i]) continue;
-    const auto& formats = message.parameter_formats;
-    const Format format = formats.empty() ? Format::text : formats.size() == 1 ? formats[0] : formats[i];
-    const bool exact = types[i] == oid::numeric && statement.written.parameters.contains(i + 1);
-    auto value = exact ? take_digits(*message.values[i], format) : take_value(*message.values[i], types[i], format, state_.settings.zone());
-    if (!value) {
-      value.error().error.hint = fmt::format("it is the value of ${}", i + 1);
-      return std::unexpected(value.error());
-    }
-    parameters[i].value = *std::move(value);
-  }
-  portals_.put(message.portal, *std::move(found), std::move(parameters), std::move(message.result_formats));
+  auto parameters = parameters_of(message, statement, state_);
+  if (!parameters) return std::unexpected(std::move(parameters.error()));
+  portals_.put(message.portal, *std::move(found), *std::move(parameters), std::move(message.result_formats));
   put_plain(output_.bytes(), '2');
   return {};
 }

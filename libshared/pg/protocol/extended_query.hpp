@@ -8,6 +8,9 @@
 
 namespace ddb::pg {
 
+/// Converts the values of a Bind, which has one for each of the statement's parameter types.
+SqlResult<std::vector<sql::Parameter>> parameters_of(const Bind& message, const Statement& statement, const SessionState& state);
+
 struct ExtendedQueryUses {
   SessionState& state_;
   SqlConnection& connection_;

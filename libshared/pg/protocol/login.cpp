@@ -6,11 +6,11 @@
 #include <array>
 #include <utility>
 
-#include "gateway/session_defaults.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/type/values.hpp"
 #include "proto/strict.hpp"
 #include "sql/access/scopes.hpp"
+#include "sql/catalog/session_defaults.hpp"
 #include "sql/parse/sql_error.hpp"
 
 namespace ddb::pg {
@@ -176,8 +176,8 @@ SqlResult<void> Login::begin_with_defaults(std::vector<std::string>& refused) {
       asked_.contains("ddb.strict") ? Result<bool>{false} : proto::is_strict_cluster(*state_.environment.cluster);
   if (!is_strict) return std::unexpected(sql::to_sql_error(is_strict.error()));
   if (auto set = *is_strict ? state_.settings.begin_with("ddb.strict", "on") : SqlResult<void>{}; !set) return set;
-  const auto role = gateway::DefaultsRole::named(state_.environment.user, state_.roles().get());
-  const auto all = gateway::read_defaults(*state_.environment.cluster, role);
+  const auto role = sql::DefaultsRole::named(state_.environment.user, state_.roles().get());
+  const auto all = sql::read_defaults(*state_.environment.cluster, role);
   if (!all) return std::unexpected(sql::to_sql_error(all.error()));
   for (const auto& [name, value] : settings_of(*all, state_.environment.database, role)) {
     if (asked_.contains(sql::to_lower(name))) continue;

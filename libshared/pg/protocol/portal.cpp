@@ -39,8 +39,11 @@ void PortalRows::settle(std::span<const sql::ValueView> first_row) {
       std::ranges::equal(known->fields, statement.types, {}, &Field::type)) {
     portal_.described = statement.described;
   } else {
+    const sql::Session* const session = connection_.is_open() ? &connection_.session() : nullptr;
     Statement::Described made{
-        portal_.formats, fields_of(statement, columns_ ? *columns_ : *statement.columns, portal_.formats, first_row), {}};
+        portal_.formats,
+        fields_of(statement, columns_ ? *columns_ : *statement.columns, portal_.formats, first_row, session),
+        {}};
     put_row_description(made.message, made.fields);
     portal_.described = std::make_shared<const Statement::Described>(std::move(made));
     if (!columns_ && !statement.types.empty()) statement.described = portal_.described;  // not the first time: many run only once

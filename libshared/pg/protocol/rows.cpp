@@ -5,6 +5,7 @@
 
 #include "base/assert.hpp"
 #include "pg/catalog/catalog.hpp"
+#include "pg/protocol/binary_records.hpp"
 #include "pg/session/shown_value.hpp"
 #include "pg/type/values.hpp"
 
@@ -40,17 +41,6 @@ SqlResult<void> put_binary_field(Bytes& out, const Field& field, const sql::Valu
   Bytes padded;
   put_field(padded, field, value, settings);
   return put_binary(out, field.type, std::string_view{padded});
-}
-
-/// For Field::parts. A field whose type clients do not know is sent as a text.
-std::vector<Field> record_parts(const Kind& kind) {
-  std::vector<Field> out;
-  if (!kind.fields) return out;
-  for (const auto& [name, part] : *kind.fields) {
-    const bool keeps_type = queries::is_made(part.type) || part.type == oid::record;
-    out.push_back({.name = name, .type = keeps_type ? part.type : type_of(part.type).oid, .parts = record_parts(part)});
-  }
-  return out;
 }
 
 }  // namespace
@@ -93,7 +83,7 @@ SqlResult<void> put_row(Bytes& out, std::span<const Field> fields, std::span<con
 }
 
 std::vector<Field> fields_of(const Statement& statement, std::span<const sql::ColumnInfo> columns,
-                             const Formats& formats, std::span<const sql::ValueView> first_row) {
+                             const Formats& formats, std::span<const sql::ValueView> first_row, const sql::Session* session) {
   const bool told = statement.types.size() == columns.size();
   const auto& typed = statement.written.columns;
   const bool read = typed.size() == columns.size();
@@ -113,7 +103,8 @@ std::vector<Field> fields_of(const Statement& statement, std::span<const sql::Co
       field.place = typed[i].kind.place;
     }
     if (!formats.empty()) field.format = formats.size() == 1 ? formats[0] : i < formats.size() ? formats[i] : Format::text;
-    if (field.format == Format::binary && read) field.parts = record_parts(typed[i].kind);
+    if (field.format == Format::binary && read && typed[i].kind.fields && session != nullptr)
+      field.parts = record_parts(typed[i].kind, *session->present_schema());
     fields.push_back(std::move(field));
   }
   return fields;

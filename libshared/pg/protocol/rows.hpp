@@ -20,7 +20,8 @@ SqlResult<void> encode(Bytes& out, size_t begin, const Encoding& encoding);
 SqlResult<void> put_row(Bytes& out, std::span<const Field> fields, std::span<const sql::ValueView> values, const Settings& settings);
 
 /// The types of columns: as told before, as declared, as the statement's text says, and by the first row's values for the others.
+/// Only with the `session` that runs the statement do they have Field::parts.
 std::vector<Field> fields_of(const Statement& statement, std::span<const sql::ColumnInfo> columns,
-                             const Formats& formats, std::span<const sql::ValueView> first_row);
+                             const Formats& formats, std::span<const sql::ValueView> first_row, const sql::Session* session = nullptr);
 
 }  // namespace ddb::pg

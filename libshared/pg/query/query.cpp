@@ -23,6 +23,7 @@ struct Survey {
   bool view_calls = false;
   BodyEffects bodies = {};  // of those functions
   std::vector<const sql::Table*> temporary = {};
+  ViewLocks view_locks = {};
 };
 
 Survey survey_of(const Select& bound, const Context& context) {
@@ -36,6 +37,7 @@ Survey survey_of(const Select& bound, const Context& context) {
   };
   const auto note_source = [&](const From& from) {
     out.locks |= from.is_locked, out.view_calls |= from.own.has(Trait::volatile_call);
+    if (from.view != nullptr && from.own.has(Trait::view_lock)) out.view_locks.merge(context.locks_of_view(*from.view));
     if (from.table != nullptr && from.table->id >= temporary_ids) out.temporary.push_back(from.table);
     return true;
   };
@@ -79,6 +81,16 @@ void print_into(Written& out, const Select& statement, const Slots& slots, bool 
   out.rest = print(rest, slots).sql;
 }
 
+/// A view is read by its name, with its owner's rights, so its rows cannot be chosen first: they are locked as they are read.
+void add_view_locks(Written& out, const ViewLocks& locks, const Context& context) {
+  out.view_locks = locks;
+  for (const auto& [view, lock] : locks) {
+    if (lock.never_waits && context.strict && !context.view)
+      unsupported("reading a view with SKIP LOCKED or NOWAIT", std::string_view::npos, "put its query into the statement");
+    out.lock_mode = std::max(out.lock_mode, lock.mode), out.locks_what_it_reads = true;
+  }
+}
+
 Written translated(const Node& node, size_t size, const Context& context) {
   StatementBinder binder{context, size};
   Select tree = binder.statement(node);
@@ -105,6 +117,7 @@ Written translated(const Node& node, size_t size, const Context& context) {
   out.locks_what_it_reads = rewriter.locks.locks_what_it_reads();
   out.minds_locks = rewriter.locks.minds_locks();
   out.locking = rewriter.locks.take(tree);
+  if (!survey.view_locks.empty()) add_view_locks(out, survey.view_locks, context);
 
   print_into(out, tree, {}, context.view);
   for (size_t i = 0; has_columns && i < tree.targets.size(); ++i) {

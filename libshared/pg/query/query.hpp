@@ -47,6 +47,7 @@ struct Written {
   bool locks_what_it_reads = true;                // false: only the rows that are chosen for `locking`
   bool minds_locks = false;                       // it says SKIP LOCKED or NOWAIT
   std::vector<std::string> locked = {};           // the stored tables and views that those apply to
+  ViewLocks view_locks = {};                      // of the views that it reads, which count for `lock_mode`
   std::vector<LockingQuery> locking = {};         // those whose rows can be chosen first, inner ones before outer ones
   std::shared_ptr<const Select> tree = {};        // as rewritten, if there are any or Context::keeps_tree
 

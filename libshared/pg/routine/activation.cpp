@@ -8,11 +8,15 @@
 
 #include "base/assert.hpp"
 #include "pg/execute/statement_traits.hpp"
+#include "pg/execute/upcoming.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/query/tree/table_functions.hpp"
 #include "pg/query/tree/type_rules.hpp"
+#include "pg/routine/predictor.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/range.hpp"
+#include "sql/execute/prefetcher.hpp"
+#include "sql/execute/restore.hpp"
 
 namespace ddb::pg::routines {
 
@@ -40,12 +44,25 @@ void add_slices(std::string_view array, size_t dimensions, Array& out) {
   for (const auto& part : array_of(array)) add_slices(part.value_or(""), dimensions, out);
 }
 
+/// False if the running step is the last one, but for a RETURN.
+bool has_more_steps(const Position* at) {
+  for (; at != nullptr; at = at->outer) {
+    if (at->rounds != nullptr) return true;
+    if (at->steps.size() > 1) return at->steps[1].kind != Step::finish;
+  }
+  return false;
+}
+
 }  // namespace
 
 Activation::Activation(Interpreter& interpreter, std::shared_ptr<const Function> function)
     : interpreter_{interpreter}, function_{std::move(function)} {
   found_ = declare(routine_.language == "sql" ? "" : "found", function_->label, {.type = oid::boolean});
   set_found(false);
+}
+
+Activation::~Activation() {
+  if (has_announced_) host_.prefetcher()->end(this);
 }
 
 Value Activation::call(std::span<const codec::ValueView> arguments) {
@@ -122,21 +139,38 @@ Values& Activation::values() {
   return caches_.back()->values;
 }
 
-/// `site`: the address of the text, or of what stands for it.
-std::shared_ptr<const Compiled> Activation::compiled(const void* site, std::string_view text, size_t rows_max,
+/// `site`: the address of the text, or of what stands for it. `scope`: the call's own, or that of a Predictor.
+std::shared_ptr<const Compiled> Activation::compiled(const void* site, std::string_view text, const Scope& scope, size_t rows_max,
                                                      bool is_expression) {
   constexpr size_t variants_max = 64;  // a trigger's function may serve many tables
   Values& known = values();
   Cache& cache = *caches_.back();
   for (const auto& variant : cache.sites[site].variants)
-    if (variant->fits(scope_)) return variant;
+    if (variant->fits(scope)) return variant;
+  const bool is_guess = &scope != &scope_;
+  for (const auto& variant : cache.sites[site].guessed)
+    if (is_guess && variant->fits(scope)) return variant;
   const Routine* const routine = owner_ == function_ ? &routine_ : nullptr;  // a trigger's WHEN is no part of it
   auto made =
-      Compiled::of(text, scope_, {function_->space, function_->block->conflicts, rows_max, is_expression, routine}, known, host_);
+      Compiled::of(text, scope, {function_->space, function_->block->conflicts, rows_max, is_expression, routine}, known, host_);
   Cache::Site& kept = cache.sites[site];
-  if (kept.variants.size() == variants_max) kept.variants.clear();
+  auto& variants = is_guess ? kept.guessed : kept.variants;
+  if (variants.size() == variants_max) variants.clear();
   kept.owner = owner_;
-  return kept.variants.emplace_back(std::move(made));
+  return variants.emplace_back(std::move(made));
+}
+
+void Activation::announce(const Statement& statement, std::span<const sql::Parameter> parameters) {
+  sql::Prefetcher* const prefetcher = host_.prefetcher();
+  if (prefetcher == nullptr) return;
+  if (!is_one_step(statement)) return prefetcher->close();
+  if (!has_more_steps(position_) || position_->steps.front().dynamic) return;
+  has_announced_ = true;
+  if (!prefetcher->announce(this, upcoming(statement, parameters))) return;
+  const auto compile = [this](const std::string& text, const Scope& scope, size_t rows_max, bool is_expression) {
+    return compiled(&text, text, scope, rows_max, is_expression);
+  };
+  Predictor{*prefetcher, scope_, found_, values(), function_->space, compile}.predict(*position_);
 }
 
 Rows Activation::execute(const Compiled& statement, const Scope& scope, size_t kept) {
@@ -148,12 +182,14 @@ Rows Activation::execute(const Compiled& statement, const Scope& scope, size_t k
     stop("0A000", fmt::format("{} is not allowed in a non-volatile function", verb));
   if (std::holds_alternative<EndCommand>(statement.statement->command) && !routine_.procedure && !routine_.name.empty())
     stop("2D000", "invalid transaction termination");
-  return rows_of(host_, *statement.statement, statement.parameters(scope), statement.columns, kept);
+  const std::vector<sql::Parameter> parameters = statement.parameters(scope);
+  if (statement.may_use_rows) announce(*statement.statement, parameters);
+  return rows_of(host_, *statement.statement, parameters, statement.columns, kept);
 }
 
 OpenCursor Activation::query(const BlockStep& step, size_t rows_max, size_t kept) {
   if (!step.dynamic) {
-    const auto statement = compiled(&step.text, step.text, rows_max, false);
+    const auto statement = compiled(&step.text, step.text, scope_, rows_max, false);
     return {statement->statement, execute(*statement, scope_, kept)};
   }
   const auto text = text_of(step.text);
@@ -171,7 +207,7 @@ OpenCursor Activation::query(const BlockStep& step, size_t rows_max, size_t kept
 }
 
 Datum Activation::evaluate(const std::string& expression) {
-  const auto statement = compiled(&expression, expression, 0, true);
+  const auto statement = compiled(&expression, expression, scope_, 0, true);
   if (const auto& slot = statement->sole)
     return slot->field ? values().unpacked(scope_.value_at(*slot), scope_.kind_at(*slot)) : scope_[slot->variable].datum;
   Rows result = execute(*statement, scope_, 2);
@@ -280,10 +316,12 @@ Activation::Flow Activation::run_guarded(const Block& block) {
 }
 
 Activation::Flow Activation::run(const std::vector<BlockStep>& steps) {
-  for (const BlockStep& step : steps) {
+  Position position{steps, scope_.size(), position_};
+  const sql::Restore innermost{position_, &position};
+  for (; !position.steps.empty(); position.steps = position.steps.subspan(1)) {
     interpreter_.take_turns();
     if (caches_.size() > 1) caches_.erase(caches_.begin(), caches_.end() - 1);
-    if (const Flow flow = run(step); flow != Flow::on) return flow;
+    if (const Flow flow = run(position.steps.front()); flow != Flow::on) return flow;
   }
   return Flow::on;
 }
@@ -301,7 +339,7 @@ Activation::Flow Activation::run(const BlockStep& step) {
       for (const Branch& branch : step.branches)
         if (holds(branch.condition)) return run(branch.steps);
       break;
-    case Step::loop: return repeat(step, [&] { return holds(step.branches.front().condition); });
+    case Step::loop: return repeat(step, {}, [&] { return holds(step.branches.front().condition); });
     case Step::count: return count(step);
     case Step::rows: return each_row(step);
     case Step::elements: return each_element(step);
@@ -325,11 +363,11 @@ Activation::Flow Activation::run(const BlockStep& step) {
 }
 
 void Activation::statement(const BlockStep& step) {
-  const auto [ran, result, place] = query(step, step.into.empty() ? 0 : step.strict ? 2 : 1, 2);
+  const auto [ran, result, place] = query(step, rows_wanted_by(step), 2);
   if (ran == nullptr) return;
   row_count_ = result.count;
   if (ran->written.is_call && !step.dynamic && !result.rows.empty()) {
-    const auto statement = compiled(&step.text, step.text, 0, false);
+    const auto statement = compiled(&step.text, step.text, scope_, 0, false);
     for (size_t i = 0; i < statement->outputs.size(); ++i) {
       if (statement->outputs[i].empty())
         stop("42601", "a procedure's output parameter is given an argument that is not writable");
@@ -346,7 +384,8 @@ void Activation::statement(const BlockStep& step) {
 }
 
 /// `next` says whether there is another round. All loops but LOOP and WHILE set FOUND.
-Activation::Flow Activation::repeat(const BlockStep& step, const std::function<bool()>& next) {
+Activation::Flow Activation::repeat(const BlockStep& step, const Rounds& rounds, const std::function<bool()>& next) {
+  const sql::Restore looping{position_->rounds, &rounds};
   bool ran = false;
   Flow flow = Flow::on;
   while (flow == Flow::on && (interpreter_.take_turns(), next())) {
@@ -369,12 +408,11 @@ Activation::Flow Activation::count(const BlockStep& step) {
                 by = bound(step.arguments[1], "BY value");
   if (by <= 0) stop("22023", "BY value of FOR loop must be greater than zero");
   const size_t slot = declare(step.into.front(), step.label, {.type = oid::int4});
-  int64_t at = from;
-  const Flow flow = repeat(step, [&] {
-    scope_[slot].datum.value = at;
-    const bool is_within = step.reverse ? at >= to : at <= to;
-    at += step.reverse ? -by : by;
-    return is_within;
+  Rounds rounds{from, to, step.reverse ? -by : by};
+  const Flow flow = repeat(step, rounds, [&] {
+    const auto at = rounds.take();
+    if (at) scope_[slot].datum.value = *at;
+    return at.has_value();
   });
   scope_.cut_to(slot);
   return flow;
@@ -384,8 +422,11 @@ Activation::Flow Activation::each_row(const BlockStep& step) {
   if (!step.cursor.empty()) run(step.branches.back().steps);
   OpenCursor cursor = step.cursor.empty() ? query(step) : interpreter_.cursors_.take(cursor_name(step)).value();
   if (cursor.rows.rows.empty()) assign(step.into, cursor.rows.columns, nullptr);
-  return repeat(step, [&] {
-    return cursor.move(BlockStep::Direction::forward, 1) > 0 && (assign(step.into, cursor.rows.columns, cursor.row()), true);
+  Rounds rounds{.last = std::ssize(cursor.rows.rows) - 1, .rows = &cursor.rows};
+  return repeat(step, rounds, [&] {
+    const auto at = rounds.take();
+    if (at) assign(step.into, cursor.rows.columns, &cursor.rows.rows[static_cast<size_t>(*at)]);
+    return at.has_value();
   });
 }
 
@@ -403,10 +444,11 @@ Activation::Flow Activation::each_element(const BlockStep& step) {
   Array elements = step.slice == 0 ? leaves_of(text) : Array{};
   if (step.slice > 0) add_slices(without_bounds(text), step.slice, elements);
   const Kind kind = step.slice > 0 ? array.kind : queries::element_kind(array.kind);
-  size_t next = 0;
-  return repeat(step, [&] {
-    if (next == elements.size()) return false;
-    Datum element = values().unpacked(values().of_text(elements[next++], kind), kind);
+  Rounds rounds{.last = std::ssize(elements) - 1, .elements = &elements};
+  return repeat(step, rounds, [&] {
+    const auto at = rounds.take();
+    if (!at) return false;
+    Datum element = values().unpacked(values().of_text(elements[static_cast<size_t>(*at)], kind), kind);
     if (step.into.size() > 1 && element.is_row() && element.kind.fields) assign(step.into, element.kind.fields, &element.fields);
     else assign(scope_.named(step.into.front()), std::move(element));
     return true;
@@ -478,7 +520,7 @@ void Activation::open(const BlockStep& step) {
     for (const Block::Variable& argument : bound->arguments) declare(argument, bound->name);
     for (size_t i = 0; i < given.size(); ++i)
       assign(step.into[i].empty() ? Slot{first + i} : scope_.named(step.into[i]), std::move(given[i]));
-    const auto statement = compiled(&step.cursor, bound->query, 0, false);
+    const auto statement = compiled(&step.cursor, bound->query, scope_, 0, false);
     cursor = {statement->statement, execute(*statement, scope_, SIZE_MAX)};
     scope_.cut_to(first);
   }

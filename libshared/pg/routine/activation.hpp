@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "pg/routine/interpreter.hpp"
+#include "pg/routine/position.hpp"
 #include "pg/type/array.hpp"
 
 namespace ddb::pg::routines {
@@ -16,6 +17,7 @@ namespace ddb::pg::routines {
 class Activation {
  public:
   Activation(Interpreter& interpreter, std::shared_ptr<const Function> function);
+  ~Activation();
 
   /// Returns the result as SQL has it: rows as an array.
   Value call(std::span<const codec::ValueView> arguments);
@@ -29,7 +31,9 @@ class Activation {
   enum class Flow : uint8_t { on, leave, repeat, over };
 
   Values& values();
-  std::shared_ptr<const Compiled> compiled(const void* site, std::string_view text, size_t rows_max, bool is_expression);
+  std::shared_ptr<const Compiled> compiled(const void* site, std::string_view text, const Scope& scope, size_t rows_max,
+                                           bool is_expression);
+  void announce(const Statement& statement, std::span<const sql::Parameter> parameters);
   Rows execute(const Compiled& statement, const Scope& scope, size_t kept);
   /// The rows of a step's query, which may be dynamic. `rows_max`: zero for all.
   OpenCursor query(const BlockStep& step, size_t rows_max = 0, size_t kept = SIZE_MAX);
@@ -50,7 +54,7 @@ class Activation {
   Flow run(const std::vector<BlockStep>& steps);
   Flow run(const BlockStep& step);
   void statement(const BlockStep& step);
-  Flow repeat(const BlockStep& step, const std::function<bool()>& next);
+  Flow repeat(const BlockStep& step, const Rounds& rounds, const std::function<bool()>& next);
   Flow count(const BlockStep& step);
   Flow each_row(const BlockStep& step);
   Flow each_element(const BlockStep& step);
@@ -79,6 +83,8 @@ class Activation {
   std::string_view label_;  // that EXIT or CONTINUE has named
   std::optional<Report> caught_;
   uint64_t row_count_ = 0;
+  Position* position_ = nullptr;  // the innermost; nullptr: no step runs
+  bool has_announced_ = false;
 };
 
 }  // namespace ddb::pg::routines

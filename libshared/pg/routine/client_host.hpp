@@ -33,6 +33,7 @@ class ClientHost final : public Host, private ClientHostUses {
   Reading reading(const sql::Schema& schema) override { return planner_.reading_of(schema); }
   SqlResult<std::shared_ptr<Statement>> read(const Reading& reading) override { return planner_.read(reading); }
   SqlResult<uint64_t> run(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) override;
+  sql::Prefetcher* prefetcher() override { return connection_->prefetcher(); }
   SqlResult<void> savepoint(Savepoint what, const std::string& name) override;
   SqlResult<void> within(const Routine& routine, uint64_t id, const std::function<void()>& body) override;
   bool keeps_cursors() override { return transaction_.is_open(); }

@@ -34,6 +34,8 @@ class Host {
   virtual SqlResult<std::shared_ptr<Statement>> read(const Reading& reading) = 0;
   /// Returns the number of rows that it has returned or changed.
   virtual SqlResult<uint64_t> run(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) = 0;
+  /// nullptr: its statements read no stored rows.
+  virtual sql::Prefetcher* prefetcher() { return nullptr; }
 
   enum class Savepoint : uint8_t { set, release, roll_back };
   static const char* verb_of(Savepoint what) {

@@ -28,6 +28,7 @@ struct Cache {
   struct Site {
     std::shared_ptr<const void> owner;  // of the text, whose address is the key
     std::vector<std::shared_ptr<const Compiled>> variants;
+    std::vector<std::shared_ptr<const Compiled>> guessed;  // for the variables of a Predictor; they never run
   };
   struct Trigger {
     TriggerCommand command;

@@ -17,9 +17,9 @@
 #include "pg/type/namespaces.hpp"
 #include "pg/type/type_order.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/possible_names.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/sqlite_error.hpp"
+#include "sql/parse/written_names.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/time_slice.hpp"
 #include "sql/schema_text/identities.hpp"
@@ -81,7 +81,7 @@ class SessionHost final : public PlainHost, public sql::Routines {
   void use_schema(sqlite3* db, const sql::Schema& schema) override {
     db_ = db;
     for (const auto& [id, view] : schema.objects())
-      if (sql::calls_routine(view.sql)) prepare_for(view.sql);
+      if (sql::calls_routine(view.sql)) prepare_for(TableFunctions::called_by(view));
   }
   std::optional<Traits> traits_of(const sql::Trigger& trigger) override { return interpreter_.traits_of(trigger); }
   SqlResult<bool> applies(const sql::Firing& firing) override { return prepare_for({}), interpreter_.applies(firing); }
@@ -91,6 +91,7 @@ class SessionHost final : public PlainHost, public sql::Routines {
   }
 
   std::shared_ptr<const sql::Schema> schema() override { return session_.present_schema(); }
+  sql::Prefetcher* prefetcher() override { return session_.prefetcher(); }
   SqlResult<uint64_t> run(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) override {
     for (const std::string& name : session_.shadowed_relations(statement.sql()))
       if (!may_mean_temporary(statement.text, name))
@@ -100,8 +101,8 @@ class SessionHost final : public PlainHost, public sql::Routines {
                                          {}},
                                         "0A000",
                                         std::nullopt});
-    if (statement.has_table_functions) prepare_for(statement.sql());
-    if (auto may = statement.locks() ? session_.may_lock_rows(statement.written.locked) : SqlResult<void>{}; !may)
+    if (!statement.table_functions.empty()) prepare_for(statement.table_functions);
+    if (auto may = statement.locks() ? statement.may_lock(session_) : SqlResult<void>{}; !may)
       return std::unexpected(may.error());
     auto done = session_.execute(statement.sql(), parameters, rows, {.locks = statement.written.lock_mode});
     if (done) return done->kind == sql::StatementKind::select ? done->rows : static_cast<uint64_t>(done->changes);
@@ -117,7 +118,7 @@ class SessionHost final : public PlainHost, public sql::Routines {
   /// True if PostgreSQL would take a temporary relation too: pg_temp is searched first, and the name never has a schema.
   bool may_mean_temporary(std::string_view statement, std::string_view name) {
     bool is_first = true;  // unless the path lists it
-    sql::for_each_name(settings(), [&](std::string_view space) { is_first &= !sql::same_name(space, "pg_temp"); });
+    for (const std::string& space : sql::listed_names(settings())) is_first &= !sql::same_name(space, "pg_temp");
     return is_first && names_only_unqualified(statement, name, *schema()) && place_of(*schema(), name).name == name;
   }
   SqlResult<void> execute(const std::string& sql) {
@@ -129,7 +130,7 @@ class SessionHost final : public PlainHost, public sql::Routines {
   }
 
   /// The library has no functions that need the schema.
-  void prepare_for(std::string_view sql) {
+  void prepare_for(std::span<const std::string> table_functions) {
     if (!table_functions_) {
       table_functions_.emplace(db_);
       environment_ = environment_without_client();
@@ -138,7 +139,7 @@ class SessionHost final : public PlainHost, public sql::Routines {
       for (const pg::Function& one : composite_functions)
         if (one.needs == Needs::session) (void)add_function(db_, one, environment_.get());
     }
-    table_functions_->add_for(sql);
+    table_functions_->add(table_functions);
   }
 
   sql::Session& session_;
@@ -157,15 +158,12 @@ class PrivateHost final : public PlainHost {
       const std::vector<std::string> names = sql::parse_statement(create).head.object;
       if (!names.empty() && all.find_object(names.back()) == nullptr)
         all.put({.id = all.next_id++, .name = names.back(), .sql = create});
-      return names.empty() ? "" : names.back();
     };
     for (const auto& definition : array_of(definitions)) {
       const auto routine = Routine::read(definition.value_or(""));  // or else it is the stored text of a type
-      const std::string name = add(routine ? routine->create_text() : definition.value_or(""));
-      if (const std::string space{sql::implied_schema(routine ? routine->name : name)}; !space.empty())
-        add(sql::NamespaceDescriptor{space}.encode());
+      add(routine ? routine->create_text() : definition.value_or(""));
     }
-    sql::identify_objects(all);
+    sql::identify_with_namespaces(all);
     schema_ = sql::sealed(std::move(all));
     sqlite3_progress_handler(db_.get(), sql::steps_per_offer, [](void*) { return env::offer_yield() ? 0 : 1; }, nullptr);
     for (const std::string_view name : {sql::call_function, sql::stable_call_function})
@@ -196,7 +194,7 @@ class PrivateHost final : public PlainHost {
 
   std::shared_ptr<const sql::Schema> schema() override { return schema_; }
   SqlResult<uint64_t> run(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) override {
-    table_functions_.add_for(statement.sql());
+    table_functions_.add(statement.table_functions);
     auto idle = queries_.extract(statement.sql());
     auto query = idle ? Result<sql::Query>{std::move(idle.mapped())} : sql::Query::prepare(db_.get(), statement.sql(), true);
     if (!query) return std::unexpected(sql::to_sql_error(query.error()));

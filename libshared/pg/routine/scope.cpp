@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <map>
 
+#include "pg/parse/layout.hpp"
 #include "pg/query/tree/build.hpp"
-#include "pg/translate/command_words.hpp"
+#include "pg/translate/query_reader.hpp"
 #include "pg/type/list_text.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/sources.hpp"
 
 namespace ddb::pg::routines {
 
@@ -126,6 +128,12 @@ const Value& Scope::value_at(Slot slot) const {
   return slot.field ? datum.fields[*slot.field] : datum.value;
 }
 
+/// Where the query begins in CREATE TABLE ... AS; zero: it is another statement.
+static size_t query_of_new_table(std::string_view text) {
+  const CommandLayout head = is_query(text) ? CommandLayout{} : CommandLayout::of(SourceText{text});
+  return head.kind == "table" && !head.query.empty() && is_query(text.substr(head.query.begin)) ? head.query.begin : 0;
+}
+
 std::shared_ptr<const Compiled> Compiled::of(std::string_view text, const Scope& scope, const Options& options, Values& values,
                                              Host& host) {
   auto out = std::make_shared<Compiled>();
@@ -153,6 +161,8 @@ std::shared_ptr<const Compiled> Compiled::of(std::string_view text, const Scope&
     statement = host.read(reading);
   }
   out->statement = must(std::move(statement));
+  if (options.is_expression && !out->statement->written.effects.calls_routine)
+    out->may_use_rows = !sql::sources_of(sql::parse_statement(out->statement->sql())).empty();
   out->outputs = std::move(binder.outputs);
   const size_t used = out->statement->written.parameter_count;
   if (query == 0) out->slots.resize(std::min(used, out->slots.size()));

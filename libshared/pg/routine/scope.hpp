@@ -83,6 +83,7 @@ struct Compiled {
   };
   std::optional<Slot> sole = {};  // an expression that is only this: it has no statement
   std::shared_ptr<Statement> statement = {};
+  bool may_use_rows = true;  // false: an expression that reads no relation, and calls nothing that could
   Columns columns = {};
   std::vector<Slot> slots = {};  // by parameter
   std::vector<Guard> guards = {};

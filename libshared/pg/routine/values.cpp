@@ -91,7 +91,9 @@ Kind Values::with_fields(Kind kind) {
   if (const auto fields = known ? nullptr : queries::record_fields(*schema_, {.type = kind.type})) {
     std::vector<NamedKind> all = *fields;
     if (const sql::Table* const table = schema_->find_table(made_type(*schema_, kind.type)->name))
-      for (NamedKind& field : all) field.kind.domain = descriptor_of(*table).column(field.name).domain;
+      for (auto& [name, field] : all)
+        field.domain = descriptor_of(*table).column(name).domain,
+        field.admits_null = !field.domain.empty() && !reading({}).strict;
     known = as_unpacked(std::move(all));
   }
   kind.fields = known;
@@ -151,7 +153,8 @@ Datum Values::converted(Datum datum, const Kind& type) {
 }
 
 Value Values::converted(Value value, const Kind& from, const Kind& type) {
-  if (codec::is_null(value) && from.domain == type.domain) return value;  // an outer join makes NULLs of any domain
+  // An outer join makes NULLs of any domain.
+  if (codec::is_null(value) && (type.admits_null || (from.domain == type.domain && !from.admits_null))) return value;
   if (type.domain.empty()) {
     if (codec::is_null(value) || (from.type == type.type && from.modifier == type.modifier && from.exact == type.exact))
       return value;
@@ -219,7 +222,7 @@ Value Values::of_text(const std::optional<std::string>& text, const Kind& kind) 
 
 Value Values::computed(Purpose purpose, const Kind& from, const Kind& to, Value value,
                        const std::function<queries::Value(queries::Value)>& make) {
-  const Conversion key{purpose, from.type, from.modifier, from.exact, to.type, to.modifier, to.exact, to.domain};
+  const Conversion key{purpose, from.type, from.modifier, from.exact, to.type, to.modifier, to.exact, to.domain, to.admits_null};
   auto known = conversions_.find(key);
   if (known == conversions_.end()) {
     const queries::Value tree = make(queries::parameter_value(1, from));

@@ -72,7 +72,7 @@ class Values {
  private:
   enum class Purpose : uint8_t { assign, to_element, to_shown, to_text, of_element };
   /// What a statement does, with the type, modifier and form that it takes and returns, and the domain of the result.
-  using Conversion = std::tuple<Purpose, uint32_t, int32_t, bool, uint32_t, int32_t, bool, std::string>;
+  using Conversion = std::tuple<Purpose, uint32_t, int32_t, bool, uint32_t, int32_t, bool, std::string, bool>;
 
   /// `make` returns the rewritten expression, of the parameter that it is given. It is called once for each Conversion.
   Value computed(Purpose purpose, const Kind& from, const Kind& to, Value value,

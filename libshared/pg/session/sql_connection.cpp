@@ -6,7 +6,6 @@
 #include <array>
 #include <utility>
 
-#include "gateway/session_defaults.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/query/parts.hpp"
 #include "pg/type/defaults.hpp"
@@ -52,18 +51,13 @@ SqlResult<void> SqlConnection::open() {
   options.routines = routines_;
   options.in_read_only_transaction = [this] { return state_.settings.parsed().read_only; };
   options.is_strict = [this] { return state_.settings.parsed().strict; };
-  options.stated_schema = [this](const std::string& stored) {
-    const auto* const all = state_.stated_schemas;
-    return all != nullptr && all->contains(stored) ? std::string_view{all->at(stored)} : std::string_view{};
-  };
+  options.identities = &state_.identities;
   options.tells_decimals = true;
   options.converts_values = true;
   options.temporary_keys = true;
   options.tells_deadlocks = true;
   options.statement_snapshots = true;
   options.awaits_writers = false;
-  if (env::Meta* const cluster = state_.environment.cluster)
-    options.rename_role = std::bind_front(gateway::rename_defaults, std::ref(*cluster));
   options.extend = [this, begun = std::make_shared<bool>()](sqlite3* db) {
     std::function<bool()> has_present_schema;
     if (!std::exchange(*begun, true)) {  // the session's own connection is the first
@@ -88,7 +82,7 @@ SqlResult<void> SqlConnection::open() {
   return {};
 }
 
-SqlResult<sql::Session*> SqlConnection::open_scout(std::string_view query) {
+SqlResult<sql::Session*> SqlConnection::open_scout(std::span<const std::string> table_functions) {
   if (!scout_) {
     sql::SessionOptions options = common_options();
     scout_role_ = options.role;
@@ -105,7 +99,7 @@ SqlResult<sql::Session*> SqlConnection::open_scout(std::string_view query) {
   if (std::exchange(scout_role_, state_.environment.role) != state_.environment.role) scout_->act_as(scout_role_);
   if (auto chosen = scout_->migration(*state_.settings.get("ddb.migration")); !chosen)
     return std::unexpected(sql::to_sql_error(chosen.error()));
-  scout_functions_->add_for(query);
+  scout_functions_->add(table_functions);
   return scout_.get();
 }
 

@@ -54,7 +54,7 @@ class SqlConnection {
   sql::Session* operator->() const { return session_.get(); }
   Policies& policies() { return policies_; }
   /// Before SQL is planned: see table_functions.hpp. False: there are too many.
-  bool add_table_functions(std::string_view sql) { return table_functions_->add_for(sql); }
+  bool add_table_functions(std::span<const std::string> names) { return table_functions_->add(names); }
 
   /// Gives the session the rights of the role that the setting `role` names. 22023, 42501: the setting is as before.
   SqlResult<void> follow_role(bool in_transaction);
@@ -70,9 +70,9 @@ class SqlConnection {
   /// Updates ddb.seen, which rises with what the session does.
   SqlResult<void> learn_seen();
 
-  /// A second session that is ready for `query`. It looks for rows that nobody has locked, in transactions of its own, so the rows
+  /// A second session with these functions. It looks for rows that nobody has locked, in transactions of its own, so the rows
   /// that it passes by may change before the client's transaction commits.
-  SqlResult<sql::Session*> open_scout(std::string_view query);
+  SqlResult<sql::Session*> open_scout(std::span<const std::string> table_functions);
   /// What queries of either session have passed to pg_wants().
   WantedRows& wanted_rows() { return wanted_rows_; }
 

@@ -13,6 +13,7 @@
 #include "pg/catalog/environment.hpp"
 #include "pg/catalog/settings.hpp"
 #include "pg/session/databases.hpp"
+#include "sql/schema_text/stated_identities.hpp"
 
 namespace ddb::pg {
 
@@ -57,8 +58,8 @@ struct SessionState {
   uint64_t login_role = sql::everybody;  // SET ROLE changes only environment.role
   std::optional<uint64_t> replica_by;    // the role that answers for session_replication_role (SE17); nullopt: the present one
   bool timed_out = false;                // the running statement has exceeded statement_timeout
-  /// Statement::stated_schemas of the running definition; nullptr: none runs.
-  const std::map<std::string, std::string>* stated_schemas = nullptr;
+  /// Statement::identities of the running definitions, and those that their definers have added.
+  sql::StatedIdentities identities = {};
 };
 
 }  // namespace ddb::pg

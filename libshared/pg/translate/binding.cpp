@@ -6,13 +6,14 @@
 #include <map>
 #include <tuple>
 
+#include "pg/parse/respelling.hpp"
 #include "pg/parse/scan.hpp"
+#include "pg/parse/source_text.hpp"
 #include "pg/query/bind/resolutions.hpp"
 #include "pg/query/query.hpp"
 #include "pg/query/tree/built_in_routines.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/translate/command_words.hpp"
-#include "pg/translate/respelling.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/datetime.hpp"
@@ -21,6 +22,7 @@
 #include "pg/type/values.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/sources.hpp"
+#include "sql/parse/syntax_tree.hpp"
 
 namespace ddb::pg {
 
@@ -42,7 +44,7 @@ class Binder {
   using Use = sql::Reference::Kind;
 
   Binder(std::string_view text, const Draft& draft, const queries::Context& context, std::string_view earlier)
-      : tokens_{scan(text)}, draft_{draft}, context_{context}, found_{*context.resolutions}, earlier_{earlier}, edits_{text} {}
+      : source_{text}, draft_{draft}, context_{context}, found_{*context.resolutions}, earlier_{earlier}, edits_{text} {}
 
   /// The source differs from the text if names had to be rewritten. The offsets are those of the text all the same.
   sql::BoundText bind(const Node& root, std::string_view sql) {
@@ -62,10 +64,11 @@ class Binder {
     const sql::ParsedStatement s = sql::parse_statement(sql);
     for (const sql::SourceName& source : sql::sources_of(s))
       relation_anchors_.emplace(sql::to_lower(s.name(source.name)), source.name);
-    for (size_t i = 2; i < s.tokens.size(); ++i) {
-      const auto origin = s.symbol(i - 1, ".") ? found_.origins.find({s.name(i - 2), s.name(i)}) : found_.origins.end();
+    for (const sql::SyntaxNode& node : s.tree().nodes()) {
+      if (!node.is(sql::NodeKind::column) || node.token == node.span.first) continue;
+      const auto origin = found_.origins.find({s.name(node.token - 2), s.name(node.token)});
       if (origin != found_.origins.end() && origin->second.source != nullptr && origin->second.source->is("RangeVar"))
-        column_anchors_.emplace(std::pair{origin->second.relation, origin->second.column}, i);
+        column_anchors_.emplace(std::pair{origin->second.relation, origin->second.column}, node.token);
     }
   }
 
@@ -146,24 +149,22 @@ class Binder {
       add_object(table, offset);
   }
 
-  /// (record).field has no place in the tree: it is the first of that name behind the record.
   void fields(const Node& node) {
-    size_t token = tokens_.index_at(last_offset(node["arg"]));
-    for (const Node& step : node["indirection"]) {
+    const Node* operand = &node["arg"];
+    size_t depth = 0;
+    for (; operand->is("A_Indirection"); operand = &(*operand)["arg"]) ++depth;
+    const auto [first, last] = offsets_within(*operand);
+    const std::vector<size_t> places = source_.indirection({draft_.original_offset(first), draft_.original_offset(last)}, depth);
+    for (size_t i = 0; i < node["indirection"].size(); ++i) {
+      const Node& step = node["indirection"].at(i);
       const auto found = found_.fields.find(&step);
       const auto record = found == found_.fields.end() ? std::nullopt : made_type(context_.schema, found->second);
       if (!record) continue;
       const std::string name{step.text()};
-      while (token < tokens_.last() && !(tokens_.is_any(token - 2, {")", "]"}) && tokens_.is(token - 1, "."))) ++token;
-      const bool is_there = sql::same_name(tokens_.name(token), name) && !tokens_.is(token + 1, ".");
-      add(Use::column, record->name, name, name, is_there ? tokens_[token].offset : nowhere);
+      // A reference means the last part of the dotted name at its offset.
+      const bool has_place = i < places.size() && source_.last_of_name(places[i]) == places[i];
+      add(Use::column, record->name, name, name, has_place ? tokens_[places[i]].offset : nowhere);
     }
-  }
-
-  size_t last_offset(const Node& node) const {
-    size_t last = offset_of(node) == nowhere ? 0 : offset_of(node);
-    for (const Node& child : node) last = std::max(last, last_offset(child));
-    return last;
   }
 
   /// A new column would come before the result that it names.
@@ -177,20 +178,14 @@ class Binder {
     if (seen_.insert(offset).second) edits_.replace(offset, tokens_[tokens_.index_at(offset)].end(), std::move(text));
   }
 
-  /// The tree does not say where an argument ends, or where its parentheses begin.
   void spell_casts(const Node& call) {
     if (offset_of(call) == nowhere || !seen_.insert(offset_of(call)).second) return;
-    size_t end = tokens_.index_at(offset_of(call)) + 2 * call["funcname"].size() - 1;  // of what is before an argument
-    if (!tokens_.is(end, "(")) return;
-    for (const Node& argument : call["args"]) {
-      size_t first = end + (tokens_.is_any(end + 1, {"ALL", "DISTINCT", "VARIADIC"}) ? 2 : 1);
-      if (argument.is("NamedArgExpr")) first += tokens_.is_any(first + 1, {"=>", ":="}) ? 2 : 3;
-      for (end = first; end < tokens_.last() && !tokens_.is_any(end, {",", ")", "ORDER"});) end = tokens_.next_outside(end);
-      const auto cast = found_.casts.find(&argument);
+    for (size_t i = 0; const Extent argument : source_.arguments(call, offset_of(call))) {
+      const auto cast = found_.casts.find(&call["args"].at(i++));
       const std::string type = cast == found_.casts.end() ? "" : cast_target(cast->second, context_.schema);
       if (type.empty()) continue;
-      edits_.insert(tokens_[first].offset, "(");
-      edits_.insert(tokens_[end - 1].end(), ")::" + type);
+      edits_.insert(argument.begin, "(");
+      edits_.insert(argument.end, ")::" + type);
     }
   }
 
@@ -211,10 +206,9 @@ class Binder {
   }
 
   void name_in_literal(const Node& node) {
-    const Tokens name = scan(node["sval"].text());
-    const size_t count = name.last();
-    if (count != 1 && count != 3) return;
-    const std::string object = object_named(count == 3 ? name.name(0) : "", name.name(count - 1));
+    const std::vector<std::string> names = dotted_names(node["sval"].text());
+    if (names.empty() || names.size() > 2) return;
+    const std::string object = object_named(names.size() == 2 ? names.front() : "", names.back());
     if (!object.empty()) add_object(object, offset_of(node), node["sval"].text());
   }
 
@@ -261,7 +255,8 @@ class Binder {
     for (const auto& literal : found_.literals) add_labels(literal, nowhere);
   }
 
-  const Tokens tokens_;
+  const SourceText source_;
+  const Tokens& tokens_ = source_.tokens();
   const Draft& draft_;
   const queries::Context& context_;
   const queries::Resolutions& found_;

@@ -1,7 +1,6 @@
 #include "pg/translate/domain.hpp"
 
-#include "pg/parse/scan.hpp"
-#include "pg/translate/command_words.hpp"
+#include "pg/parse/source_text.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
@@ -25,8 +24,9 @@ std::string Domain::as_array() const {
 }
 
 std::string Domain::expression(const Clause& clause, std::string_view column) const {
+  const SourceText source{definition};
   sql::Edits edits{definition};
-  for (const size_t at : clause.values) edits.replace(at, sql::Lexer{definition, at}.next().end(), sql::quote_name(column));
+  for (const size_t at : clause.values) edits.replace(at, source.tokens()[source.token_at(at)].end(), sql::quote_name(column));
   return edits.apply(token_behind(definition, clause.body), clause.end);
 }
 

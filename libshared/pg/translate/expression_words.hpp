@@ -13,7 +13,7 @@
 
 namespace ddb::pg {
 
-/// Those that an expression in SQLite's words names, each once, in the order in which it does.
+/// Those that an expression or an index's key in SQLite's words reads, each once, in the order in which it does.
 std::vector<const sql::Column*> named_columns(std::string_view sql, const sql::Table& table);
 
 /// The SQL with the comment, in place of any that it has. `words`: one expression in PostgreSQL's grammar.

@@ -7,11 +7,12 @@
 #include <map>
 #include <set>
 
+#include "pg/parse/respelling.hpp"
 #include "pg/parse/scan.hpp"
+#include "pg/parse/source_text.hpp"
 #include "pg/query/bind/result_name.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/translate/binding.hpp"
-#include "pg/translate/respelling.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/list_text.hpp"
@@ -23,26 +24,12 @@ namespace ddb::pg {
 
 namespace {
 
-bool ends_result(const Tokens& tokens, size_t token) {
-  if (token >= tokens.last()) return true;
-  if (tokens.is_any(token - 1, {".", "AS", "WITHIN"}) || (tokens.is(token - 1, "DISTINCT") && tokens.is(token, "FROM")))
-    return false;
-  return tokens.is_any(token, {",", ")", ";", "FROM", "WHERE", "GROUP", "HAVING", "WINDOW", "ORDER", "LIMIT", "OFFSET", "FETCH",
-                               "FOR", "UNION", "EXCEPT", "INTERSECT"});
-}
-
-/// Behind the result of a query that begins at this token.
-size_t behind_result(const Tokens& tokens, size_t token) {
-  while (!ends_result(tokens, token)) token = tokens.next_outside(token);
-  return token;
-}
-
 class BoundPrinter {
  public:
   using Use = sql::Reference::Kind;
 
   BoundPrinter(const sql::BoundText& text, const sql::Schema& schema, Spelling spelling)
-      : text_{text}, schema_{schema}, spelling_{spelling}, tokens_{scan(text.source)}, draft_{text.source} {}
+      : text_{text}, schema_{schema}, spelling_{spelling}, source_{text.source}, draft_{text.source} {}
 
   /// `names_results`: false if the outermost result only stands for an expression.
   std::string print(bool names_results) {
@@ -61,19 +48,21 @@ class BoundPrinter {
  private:
   size_t token_of(const Node& node) const { return tokens_.index_at(draft_.original_offset(node.offset())); }
 
-  /// Of a.b.c
-  size_t last_of_name(size_t token) const {
-    while (tokens_.is(token + 1, ".")) token += 2;
-    return token;
-  }
+  size_t last_of_name(size_t token) const { return source_.last_of_name(token); }
 
   void append_to(size_t token, const std::string& text) {
     replaced_.try_emplace(token, tokens_.text(token)).first->second += text;
   }
 
+  void erase(size_t first, size_t end) {
+    for (size_t i = first; i < end; ++i) replaced_[i] = "";
+  }
+
   void survey(const Node& node) {
     if (node.is("ColumnRef")) columns_.insert(token_of(node));
     if (node["ctename"]) common_tables_.insert(node["ctename"].text());
+    if (node.is("String") || node.member().ends_with("name")) claimed_.insert(sql::to_lower(node.text()));
+    if (node.is("ResTarget") && !node["name"]) claimed_.insert(sql::to_lower(queries::result_name(node["val"], &schema_)));
     for (const Node& child : node) survey(child);
   }
 
@@ -90,7 +79,7 @@ class BoundPrinter {
           replaced_[token] = shown_identifier(place_of(schema_, one.object).name);
           break;
         }
-        for (size_t i = token; i < last_of_name(token); ++i) replaced_[i] = "";
+        erase(token, last_of_name(token));
         replaced_[last_of_name(token)] =
             is_literal ? sql::quote_text(shown_identifier(one.object)) : spelled(one.object, last_of_name(token) > token);
     }
@@ -129,7 +118,7 @@ class BoundPrinter {
     }
     if (aliases_[token_of(node)].empty()) return;
     last += tokens_.is(last + 1, "AS") ? 2 : 1;
-    for (size_t i = last + 1; node["alias"]["colnames"] && i < tokens_.next_outside(last + 1); ++i) replaced_[i] = "";
+    if (node["alias"]["colnames"]) erase(last + 1, tokens_.next_outside(last + 1));
     append_to(last, list);
   }
 
@@ -145,7 +134,7 @@ class BoundPrinter {
   void keep_result(const Node& node) {
     if (node.offset() == std::string_view::npos) return;
     const size_t first = token_of(node);
-    const size_t end = behind_result(tokens_, first);
+    const size_t end = source_.last_of_result(first) + 1;
     const std::string name = queries::result_name(node["val"], &schema_);
     const auto gave_name = [&](const auto& change) {
       return sql::same_name(place_of(schema_, tokens_.name(change.first)).name, name) &&
@@ -186,21 +175,21 @@ class BoundPrinter {
   }
 
   bool claim(const std::string& name) {
-    for (size_t i = 0; i < tokens_.last(); ++i)
-      if (tokens_.is_name(i) && sql::same_name(tokens_.name(i), name)) return false;
-    return std::ranges::count(text_.references, name, &sql::Reference::written) == 0 && claimed_.insert(name).second;
+    return std::ranges::count(text_.references, name, &sql::Reference::written) == 0 &&
+           claimed_.insert(sql::to_lower(name)).second;
   }
 
   const sql::BoundText& text_;
   const sql::Schema& schema_;
   const Spelling spelling_;
-  const Tokens tokens_;
+  const SourceText source_;
+  const Tokens& tokens_ = source_.tokens();
   Draft draft_;
   std::map<size_t, std::string> replaced_;                        // by token
   std::map<size_t, std::vector<const sql::Reference*>> aliases_;  // by the first token of their relation
   std::set<size_t> columns_;                                      // tokens with which a ColumnRef begins
   std::set<std::string_view> common_tables_;
-  std::set<std::string> claimed_;  // for new columns
+  std::set<std::string> claimed_;  // in lower case: the names in the text, and those of new columns
 };
 
 }  // namespace
@@ -223,11 +212,11 @@ std::optional<std::string> with_result_names(const std::string& query, const std
   if (!tree || !std::ranges::all_of(tree->root(), is_plain)) return std::nullopt;
   const Node& results = tree->root()["targetList"];
   if (results.size() != names.size() || !tree->root()["fromClause"]) return std::nullopt;
-  const Tokens tokens = scan(query);
+  const SourceText source{query};
   sql::Edits edits{query};
   for (size_t i = 0; i < names.size(); ++i) {
     const Node& result = results.at(i);
-    const Token& last = tokens[behind_result(tokens, tokens.index_at(result.offset())) - 1];
+    const Token& last = source.tokens()[source.last_of_result(source.token_at(result.offset()))];
     if (result["name"]) edits.replace(last.offset, last.end(), shown_identifier(names[i]));
     else if (queries::result_name(result["val"]) != names[i]) edits.insert(last.end(), " AS " + shown_identifier(names[i]));
   }

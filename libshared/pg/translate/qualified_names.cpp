@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <functional>
+#include <map>
 
+#include "pg/parse/folding.hpp"
+#include "pg/parse/respelling.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/query/bind/context.hpp"
 #include "pg/query/tree/signatures.hpp"
-#include "pg/translate/respelling.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/name_resolver.hpp"
@@ -77,15 +79,16 @@ void show_type(const Mention& one, size_t begin, std::string_view text, const sq
   if (stored.empty() || (is_type(written) && !made_type(schema, stored))) return;
   const Place place = place_of(schema, stored);
   const bool is_found = std::ranges::count(path, place.schema) > 0 && shown_name(schema, stored, path) == place.name;
-  edits.replace(begin, begin + scan(text.substr(begin))[one.space.empty() ? 0 : 2].end(), shown_place(place, !is_found));
+  edits.replace(begin, SourceText{text}.behind_name(begin), shown_place(place, !is_found));
 }
 
 }  // namespace
 
 std::optional<sql::Edits> qualified_names(std::string_view statement, const sql::Schema& schema,
-                                          const std::vector<std::string>& path) {
+                                          const std::vector<std::string>& path, Spelling spelling) {
   const queries::Context names{.schema = schema, .path = path};
-  const Tokens tokens = scan(statement);
+  const SourceText source{statement};
+  const Tokens& tokens = source.tokens();
   sql::Edits edits{statement};
   find_mentions(statement, schema, [&](const Mention& one, size_t offset) {
     const size_t first = tokens.index_at(offset);
@@ -108,10 +111,41 @@ std::optional<sql::Edits> qualified_names(std::string_view statement, const sql:
       if (one.kind == Mention::Of::type && schema.find_object(stored) == nullptr && schema.find_table(stored) == nullptr) return;
       const bool needs_alias = one.kind == Mention::Of::relation && !one.node["alias"];
       edits.replace(offset, tokens[last].end(),
-                    sql::quote_name(stored) + (needs_alias ? " AS " + sql::quote_name(one.name) : ""));
+                    (spelling == Spelling::stored ? sql::quote_name(stored) : shown_place(place_of(schema, stored), true)) +
+                        (needs_alias ? " AS " + sql::quote_name(one.name) : ""));
     }
   });
   return edits.empty() ? std::nullopt : std::optional{std::move(edits)};
+}
+
+std::string shown_definition(std::string_view sql, const sql::Schema& schema) {
+  std::string plain = with_double_quotes(sql);
+  if (!plain.contains('"')) return plain;
+  for (const std::string_view head : {"", "SELECT "}) {
+    const std::string statement = std::string{head} + plain;
+    Draft draft{statement};
+    const auto tree = draft.parsed(schema);
+    if (!tree) continue;
+    std::map<size_t, std::string_view> objects;  // by their offsets
+    for (const std::string_view member : {"relname", "names", "funcname", "fields"})
+      for (const Node* const node : nodes_with(tree->root(), member)) {
+        const Node& names = (*node)[member];
+        const std::string_view name = member == "relname" ? names.text() : names.at(0).text();
+        const bool exists = member == "funcname" || schema.find_table(name) != nullptr || schema.find_object(name) != nullptr;
+        const bool is_unqualified = member == "fields" ? names.size() == 2 : names.size() < 2 && !(*node)["schemaname"];
+        if (exists && is_unqualified && place_of(schema, name).name != name)
+          objects[draft.original_offset(node->offset())] = name;
+      }
+    sql::Edits edits{statement};
+    for (const auto& [offset, name] : objects) {
+      const Place place = place_of(schema, name);
+      const bool is_found = place.schema == "public" && place_of(schema, place.name).schema == "public";
+      edits.replace(offset, offset + first_token(std::string_view{statement}.substr(offset)).end(),
+                    shown_place(place, !is_found));
+    }
+    return edits.apply().substr(head.size());
+  }
+  return plain;
 }
 
 std::string shown_to(std::string_view definition, const sql::Schema& schema, const std::vector<std::string>& path) {
@@ -140,7 +174,7 @@ std::string shown_to(std::string_view definition, const sql::Schema& schema, con
       if (one.kind == Mention::Of::type) return show_type(one, begin, definition, schema, path, edits);
       if (one.kind == Mention::Of::relation && !one.space.empty() && one.space != "public" &&
           shown_name(schema, sql::stored_name_of(schema, {one.space, one.name}), path) == one.name)
-        edits.replace(begin, begin + scan(definition.substr(begin))[2].offset, "");
+        edits.replace(begin, token_behind(definition, begin, 2), "");
       if (one.kind == Mention::Of::literal && !WrittenName::of(one.name).schema.empty()) return;
       if (const std::string name = sql::unquote(one.name);
           one.kind == Mention::Of::literal && name != one.name && place_of(schema, name).name != name)

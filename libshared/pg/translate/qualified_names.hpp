@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "pg/translate/printing.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
 
@@ -14,7 +15,10 @@ namespace ddb::pg {
 /// In a query or a change, what lies in a schema beside public gets its stored name (namespaces.hpp): shop.item, or item where `path` has
 /// shop, becomes "shop.item" AS "item". nullopt: nothing changes, or the grammar refuses the text.
 std::optional<sql::Edits> qualified_names(std::string_view statement, const sql::Schema& schema,
-                                          const std::vector<std::string>& path);
+                                          const std::vector<std::string>& path, Spelling spelling = Spelling::stored);
+
+/// A statement or an expression for clients that read it: with double quotes, and with the own names of objects for their stored ones.
+std::string shown_definition(std::string_view sql, const sql::Schema& schema);
 
 /// A query, an expression or a constraint for who looks for names in `path`. Relations that it finds lose their schema, and if it lacks public,
 /// as that of pg_dump does, what lies there is called public.item.

@@ -7,6 +7,10 @@
 
 #include "base/cause.hpp"
 #include "pg/parse/escaped_strings.hpp"
+#include "pg/parse/folding.hpp"
+#include "pg/parse/layout.hpp"
+#include "pg/parse/list_parts.hpp"
+#include "pg/parse/respelling.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/query/tree/complexity.hpp"
 #include "pg/query/tree/signatures.hpp"
@@ -14,12 +18,12 @@
 #include "pg/translate/expression_words.hpp"
 #include "pg/translate/long_list.hpp"
 #include "pg/translate/printing.hpp"
-#include "pg/translate/respelling.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/translate/temporary_names.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/effects.hpp"
+#include "sql/parse/relation_names.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
@@ -57,14 +61,16 @@ Written with_converted_values(Written written, const sql::Schema& schema) {
 
 /// What PostgreSQL has against a type is no matter where SQLite reads the words otherwise: `id 'alias'` is a column with a name, and
 /// CAST(n AS datetime) a number.
-bool is_no_type_to_sqlite(const Tokens& tokens, const SqlError& error) {
-  for (size_t i = 1; i + 1 < tokens.size(); ++i) {
-    const bool is_literal = error.error.cause == Cause::no_such_type && tokens[i].kind == sql::TokenKind::string;
-    if (is_literal && sql::same_name(error.error.about().name, tokens.name(i - 1))) return true;
-    if (error.sqlstate == "42846" && tokens.is(i - 1, "AS") && tokens.is(i, "datetime")) return true;
-    if (error.sqlstate == "42704" && tokens.is(i - 1, "AS") && tokens.is_any(i, {"signed", "unsigned"})) return true;
-  }
-  return false;
+bool is_no_type_to_sqlite(const sql::ParsedStatement& s, const SqlError& error) {
+  return std::ranges::any_of(s.tree().nodes(), [&](const sql::SyntaxNode& node) {
+    if (node.is(sql::NodeKind::cast)) {
+      const size_t type = node[0].span.last + 1;
+      return error.sqlstate == "42846" ? s.is(type, "datetime")
+                                       : error.sqlstate == "42704" && s.is_any(type, {"signed", "unsigned"});
+    }
+    return node.is(sql::NodeKind::result) && s.is_name(node.token) && !s.is_identifier(node.token) &&
+           error.error.cause == Cause::no_such_type && sql::same_name(error.error.about().name, s.name(node.token - 1));
+  });
 }
 
 /// Of a view's query, which PostgreSQL has to read as SQLite does.
@@ -111,6 +117,7 @@ class QueryReader {
             .columns_of_view = [this, &reading](const sql::View& one) { return columns_of(one, reading); },
             .query_of_view = [&reading](const sql::View& one) { return tree_of(one, reading); },
             .effects_of_view = [this, &reading](const sql::View& one) { return effects_of(one, reading.schema); },
+            .locks_of_view = [this](const sql::View& one) { return locks_[one.id]; },
             .query_of_expression =
                 [&reading](std::string_view expression, const sql::Table& table) {
                   const auto kept = kept_words(expression, table);
@@ -164,30 +171,30 @@ class QueryReader {
         written->as_of = fmt::format(" {}", reading.text.substr(past->offset, past->size));
         written->sql += written->as_of, written->rest += written->as_of;
         written->locking.clear();
+        if (written->locked.empty()) written->lock_mode = env::LockMode::none;  // a view does not lock the past
       }
       if (written) return written;
       if (tells_more) error = std::move(written.error());
     }
+    const std::string plain = with_plain_strings(reading.text);
+    const sql::ParsedStatement s = sql::parse_statement(plain);
     // To SQLite a part of WITH sees itself and those behind it, so it would find other relations.
-    const Tokens tokens = scan(reading.text);
-    const bool in_order = tokens.is(0, "WITH") && !tokens.is(1, "RECURSIVE");
+    const bool in_order = s.is(0, "WITH") && !s.is(1, "RECURSIVE");
     const bool of_names = is_among(error.sqlstate, {"42701", "42702", "42703", "42712", "42P10", "42P17"}) ||
                           error.error.cause == Cause::subquery_too_wide ||  // (SELECT a, b) = (1, 2)
-                          (error.sqlstate == "42P01" && !in_order) || is_no_type_to_sqlite(tokens, error);
-    if ((parsed ? !of_names : error.error.cause != Cause::syntax) || names_other_schema(reading) ||
+                          (error.sqlstate == "42P01" && !in_order) || is_no_type_to_sqlite(s, error);
+    if ((parsed ? !of_names : error.error.cause != Cause::syntax) || names_other_schema(s, reading) ||
         ((reading.variables != nullptr || (reading.strict && !past)) && parsed))
       return std::unexpected(std::move(error));
     return as_it_is(reading, std::move(error), parsed, past.has_value());
   }
 
   /// SQLite would take a table of public for it, or one whose name has another case.
-  bool names_other_schema(const Reading& reading) {
+  bool names_other_schema(const sql::ParsedStatement& s, const Reading& reading) {
     const queries::Context names = context(reading, false);
-    return std::ranges::any_of(scan(reading.text), [&](const Token& token) {
-      if (token.kind != sql::TokenKind::word && token.kind != sql::TokenKind::quoted) return false;
-      const std::string name = sql::unquote(reading.text.substr(token.offset, token.size));
-      if (reading.text.substr(token.end()).starts_with('.') && find_namespace(reading.schema, name) != nullptr) return true;
-      const std::string stored = names.stored_name("", name);
+    return std::ranges::any_of(sql::relation_names(s), [&](const sql::RelationName& one) {
+      if (!one.schema.empty() && find_namespace(reading.schema, one.schema) != nullptr) return true;
+      const std::string name = s.name(one.token), stored = names.stored_name("", name);
       return stored != name && !has_temporary(reading.schema, stored);
     });
   }
@@ -211,25 +218,19 @@ class QueryReader {
 
   /// Its readers want a plan; SQLite's EXPLAIN alone lists the steps of its machine.
   SqlResult<Written> explained(const Reading& reading) {
-    const Tokens tokens = scan(reading.text);
-    size_t query = 1;
-    if (tokens.text(1) == "(" && !is_query(tokens.text(2)))
-      while (query + 1 < tokens.size() && tokens.text(query - 1) != ")") ++query;
-    while (tokens.is_any(query, {"ANALYZE", "ANALYSE", "VERBOSE", "QUERY", "PLAN", "ROUTE"})) ++query;
-    bool runs = false;
-    for (size_t i = 1; i < query; ++i)
-      runs = runs || (tokens.is_any(i, {"ANALYZE", "ANALYSE"}) && !tokens.is_any(i + 1, {"FALSE", "OFF", "0"}));
+    using Output = ExplainLayout::Output;
+    const auto [output, runs, statement] = ExplainLayout::of(SourceText{reading.text});
     Reading inner = reading;
-    inner.text.remove_prefix(tokens[query].offset);
-    const bool nested = tokens.is(query, "EXPLAIN");
+    inner.text.remove_prefix(statement);
+    const bool nested = sql::equal_nocase(verb_of(inner.text), "EXPLAIN");
     auto written = is_query(inner.text) && !nested ? read(inner) : unread(inner);
-    if (!written && written.error().position) written.error().position->offset += tokens[query].offset;
+    if (!written && written.error().position) written.error().position->offset += statement;
     if (!written) return written;
     const sql::StatementKind kind = written->head ? written->head->kind : sql::parse_statement(written->sql).head.kind;
     written->effects.writes = runs && (written->effects.writes || kind != sql::StatementKind::select);
-    written->shows_plan = !runs && !tokens.is_any(1, {"QUERY", "ROUTE"});
+    written->shows_plan = !runs && output == Output::postgres;
     written->head = {.kind = sql::StatementKind::explain};
-    written->sql.insert(0, runs ? "EXPLAIN ROUTE ANALYZE " : tokens.is(1, "ROUTE") ? "EXPLAIN ROUTE " : "EXPLAIN QUERY PLAN ");
+    written->sql.insert(0, runs ? "EXPLAIN ROUTE ANALYZE " : output == Output::route ? "EXPLAIN ROUTE " : "EXPLAIN QUERY PLAN ");
     written->columns.clear();
     written->modifying_ctes.clear();
     return written;
@@ -251,26 +252,14 @@ class QueryReader {
 
   /// An INSERT with more rows than one tree may have. `error`: as above.
   SqlResult<Written> in_parts(const Reading& reading, const SqlError& error) {
-    constexpr size_t part_tokens = 20'000;
-    const Tokens tokens = scan(reading.text);
-    std::vector<size_t> commas;  // between parts, then the end of the rows
-    size_t values = 0, depth = 0;
-    for (size_t i = 0; i + 1 < tokens.size() && tokens.is(0, "INSERT"); ++i) {
-      depth += tokens.text(i) == "(" ? 1 : tokens.text(i) == ")" ? SIZE_MAX : 0;
-      if (depth == 0 && values == 0 && tokens.is(i, "VALUES")) values = i;
-      if (depth > 0 || values == 0 || tokens.text(i) != ")") continue;
-      if (tokens.text(i + 1) != "," || i > (commas.empty() ? values : commas.back()) + part_tokens) commas.push_back(i + 1);
-      if (tokens.text(i + 1) != ",") break;
-    }
-    if (commas.size() < 2 || (!tokens.text(commas.back()).empty() && !tokens.is_any(commas.back(), {"ON", "RETURNING", ";"})))
-      return with_long_list(reading, error);
-    const std::string_view head = reading.text.substr(0, tokens[values].end()),
-                           tail = reading.text.substr(tokens[commas.back()].offset);
+    const SourceText source{reading.text};
+    const std::vector<Extent> runs = rows_to_cut(source);
+    if (runs.size() < 2) return with_long_list(reading, error);
+    const std::string_view head = reading.text.substr(0, runs.front().begin), tail = reading.text.substr(runs.back().end);
     Written out;
     std::string before, behind;  // the rows, in SQLite's words
-    for (size_t begin = head.size(); const size_t comma : commas) {
-      const std::string text = fmt::format("{}{} {}", head, reading.text.substr(begin, tokens[comma].offset - begin), tail);
-      begin = tokens[comma].end();
+    for (const Extent run : runs) {
+      const std::string text = fmt::format("{}{}{}", head, source.text(run), tail);
       Reading part = reading;
       part.text = text;
       auto written = read(part);
@@ -304,6 +293,10 @@ class QueryReader {
                true);
       --depth_;
       if (written) effects_[view.id] = written->effects;
+      if (written && written->effects.locks_rows) {
+        locks_[view.id] = written->view_locks;
+        locks_[view.id][view.id] = {written->lock_mode, written->minds_locks, written->locked};
+      }
       return written ? std::move(written->columns) : std::vector<NamedKind>{};
     };
     std::vector<NamedKind> columns = typed(printed_text(text.query, reading.schema));
@@ -334,6 +327,7 @@ class QueryReader {
 
   std::map<uint64_t, std::vector<NamedKind>> views_;
   std::map<uint64_t, sql::StatementEffects> effects_;
+  std::map<uint64_t, queries::ViewLocks> locks_;
   size_t depth_ = 0;  // of views
   bool keeps_trees_ = false;
   queries::StackGauge stack_;

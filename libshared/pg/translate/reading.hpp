@@ -17,6 +17,7 @@
 #include "pg/type/zone.hpp"
 #include "sql/access/rights.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/schema_text/stated_identities.hpp"
 
 namespace ddb::pg {
 
@@ -46,12 +47,12 @@ struct Reading {
   sql::Rights rights = {};                    // of the role, if `strict`
   std::string_view database = {};             // its name; empty: unknown
   bool spells_casts = false;                  // binding writes the implicit casts of arguments into calls of users' functions
-  /// Receives Statement::stated_schemas; nullptr: nobody wants them.
-  std::map<std::string, std::string>* stated_schemas = nullptr;
+  /// Receives Statement::identities; nullptr: nobody wants them.
+  sql::StatedIdentities* identities = nullptr;
 
-  /// Notes the schema in which the statement puts an object, and returns the object's stored name.
-  std::string state_schema(std::string stored, std::string_view space) const {
-    if (stated_schemas != nullptr) (*stated_schemas)[stored] = space;
+  /// Notes the identity that the statement gives to an object, and returns the object's stored name.
+  std::string state(std::string stored, sql::ObjectIdentity identity) const {
+    if (identities != nullptr) identities->push_back({stored, std::move(identity)});
     return stored;
   }
   /// Of an expression or a statement within a definition: see queries::translate_part(), whose Refusal this throws.

@@ -4,14 +4,16 @@
 
 #include <algorithm>
 #include <charconv>
+#include <functional>
 #include <utility>
 
-#include "pg/parse/scan.hpp"
+#include "pg/parse/folding.hpp"
+#include "pg/parse/layout.hpp"
+#include "pg/parse/respelling.hpp"
+#include "pg/query/print/printer.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/type_rules.hpp"
 #include "pg/translate/command_words.hpp"
-#include "pg/translate/definition_source.hpp"
-#include "pg/translate/folding.hpp"
 #include "pg/type/definitions.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/name_resolver.hpp"
@@ -21,6 +23,7 @@
 #include "sql/access/scopes.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/sources.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -29,41 +32,16 @@ namespace ddb::pg {
 
 namespace {
 
-using sql::TokenKind;
-
 /// A stored text with its tree. It holds names as they are stored, so it needs no schema.
 struct StoredText {
   std::string text;
   Tree tree;
 
   static SqlResult<StoredText> of(std::string text, std::string_view node);
-  DefinitionSource source() const {
-    static const sql::Schema none;
-    static const std::optional<std::vector<std::string>> nowhere;
-    return {text, none, nowhere};
-  }
 };
 
-SqlResult<Tree> tree_in_any_spelling(std::string_view text) {
-  auto tree = Tree::of(text);
-  auto other = tree ? SqlResult<Tree>{std::unexpect} : respelled_tree(text);
-  return other ? std::move(other) : std::move(tree);
-}
-
-/// Earlier releases took keywords for names, as in f(offset int, time time): the grammar stops at such a word, or behind it.
 SqlResult<StoredText> StoredText::of(std::string text, std::string_view node) {
-  const auto reach = [](const SqlResult<Tree>& tree) {
-    return tree ? SIZE_MAX : tree.error().position.value_or(sql::Position{}).offset;
-  };
-  auto tree = tree_in_any_spelling(text);
-  for (size_t back = 0; !tree && back < 2; ++back) {
-    const Tokens tokens = scan(text);
-    const Token& word = tokens[tokens.index_at(reach(tree)) - back];
-    if (word.kind != TokenKind::word) continue;
-    std::string quoted = std::string{text}.insert(word.end(), "\"").insert(word.offset, "\"");
-    auto again = tree_in_any_spelling(quoted);
-    if (reach(again) > reach(tree) + 2) text = std::move(quoted), tree = std::move(again), back = SIZE_MAX;
-  }
+  auto tree = tree_of_stored_command(text);
   if (!tree) return tree.error().position.reset(), std::unexpected(tree.error());
   if (!tree->root().is(node) && (node != "CreateFunctionStmt" || !tree->root().is("DefineStmt")))
     return refuse("42601", "syntax error in the definition of a function or a trigger");
@@ -83,7 +61,7 @@ std::string shown_argument(const Routine::Column& one, char mode, bool procedure
 }
 
 void read_parameters(const StoredText& stored, const Node& parameters, Routine& out) {
-  const DefinitionSource source = stored.source();
+  const SourceText source{stored.text};
   for (const Node& parameter : parameters) {
     const std::string_view said = parameter["mode"].text();
     const char mode = said == "FUNC_PARAM_INOUT"      ? 'b'
@@ -130,9 +108,9 @@ void read_options(const Node& options, Routine& out) {
 /// Options for moving frames, parallel plans and sizes only make PostgreSQL faster.
 SqlResult<Routine> read_aggregate(const StoredText& stored, Routine out) {
   const Node& node = stored.tree.root();
-  const DefinitionSource source = stored.source();
+  const SourceText source{stored.text};
   out.name = spelled_name(node["defnames"]), out.language = "sql", out.volatility = 'i';
-  if (!node["oldstyle"] && source.find(source.list_at(0).at(0).begin, "ORDER") < source.behind_list(0))
+  if (!node["oldstyle"] && CommandLayout::of(source).is_ordered_set)
     return refuse("0A000", "ordered-set aggregates are not supported");
   read_parameters(stored, node["args"].at(0), out);
   Routine::Aggregate& aggregate = out.aggregate.emplace(Routine::Aggregate{});
@@ -184,12 +162,33 @@ bool calls_users_function(const Node& node) {
          std::ranges::any_of(node, calls_users_function);
 }
 
-/// The places of the names behind NEW. and OLD.
-std::vector<size_t> row_columns(const sql::ParsedStatement& s, size_t first = 0) {
-  std::vector<size_t> out;
-  for (size_t i = first; i < s.tokens.size(); ++i)
-    if ((s.is(i, "NEW") || s.is(i, "OLD")) && s.symbol(i + 1, ".") && s.is_name(i + 2) && !s.is(i + 2, "TABLEOID"))
-      out.push_back(i + 2);
+/// Visits what a condition in either dialect reads of NEW and OLD, with its place there.
+void for_each_row_field(const std::string& condition, const std::function<void(TriggerCommand::RowField, Extent)>& visit) {
+  if (condition.empty()) return;
+  constexpr std::string_view select = "SELECT ";
+  const std::string query = std::string{select} + condition;
+  const SourceText source{condition};
+  Draft draft{query};
+  const auto tree = draft.parsed({});
+  if (!tree) return;
+  for (const Node* const column : nodes_with(tree->root(), "fields")) {
+    const Node &row = (*column)["fields"].at(0), &field = (*column)["fields"].at(1);
+    const size_t begin = draft.original_offset(column->offset()) - select.size();
+    if (row.text() == "new" || row.text() == "old")
+      visit({row.text() == "new", std::string{field.is("String") ? field.text() : "*"}}, {begin, source.behind_name(begin)});
+  }
+}
+
+constexpr size_t row_name_size = 3;  // of NEW and OLD
+
+/// What sql::FunctionTrigger::columns stands for. The choice is a stored format, and leaves out rows in quotes.
+std::vector<sql::RowReference> row_columns(std::string_view condition) {
+  const sql::ParsedStatement s = sql::parse_statement(condition);
+  std::vector<sql::RowReference> out = sql::row_references(s, s.all());
+  std::erase_if(out, [&](const sql::RowReference& one) {
+    return !sql::equal_nocase(condition.substr(one.begin, row_name_size), one.is_new ? "new" : "old") ||
+           condition[one.end - 1] == '*' || sql::same_name(one.column, "tableoid");
+  });
   return out;
 }
 
@@ -213,8 +212,7 @@ SqlResult<Routine> Routine::read(std::string definition) {
   if (node["sql_body"] && !node["sql_body"].is("ReturnStmt"))
     return refuse("0A000", "BEGIN ATOMIC is not supported", "write AS $$ ... $$");
   if (node["sql_body"])
-    out.language = "sql",
-    out.body = "SELECT " + stored->text.substr(token_behind(stored->text, stored->source().find(0, "RETURN")));
+    out.language = "sql", out.body = "SELECT " + stored->text.substr(SourceText{stored->text}.begin_of(node["sql_body"]));
   if (out.language.empty()) return refuse("42P13", "no language specified");
   if (out.body.empty()) return refuse("42P13", "no function body specified");
   if (out.language != "sql" && out.language != "plpgsql")
@@ -257,8 +255,10 @@ SqlResult<TriggerCommand> TriggerCommand::read(std::string definition) {
     if (auto added = add_transition(transition, out); !added) return std::unexpected(added.error());
   out.condition_calls = calls_users_function(node["whenClause"]);
   for (const Node& argument : node["args"]) out.arguments.emplace_back(argument.text());
-  const DefinitionSource source = stored->source();
-  if (node["whenClause"]) out.condition = source.text(source.list_at(source.find(table.offset(), "WHEN")).at(0));
+  const SourceText source{stored->text};
+  if (node["whenClause"]) out.condition = source.text(source.enclosed(node["whenClause"]));
+  for (const Node& column : node["columns"]) out.columns.emplace_back(column.text());
+  for_each_row_field(out.condition, [&](TriggerCommand::RowField field, Extent) { out.row_fields.push_back(std::move(field)); });
   return out;
 }
 
@@ -331,12 +331,16 @@ std::vector<std::string> DropFunctionCommand::Name::views_in(const sql::Schema& 
 }
 
 std::string TriggerCommand::create_text(const std::string& named, bool temporary) const {
-  const std::string event = named == "TRUNCATE" ? "DELETE" : named;
-  const std::string stored = fmt::format("{} on {}, {}", name, table, sql::to_lower(named.substr(0, named.find(' '))));
+  const std::string verb = named.substr(0, named.find(' '));
+  std::string event = verb == "TRUNCATE" ? "DELETE" : verb;
+  for (size_t i = 0; verb == "UPDATE" && i < columns.size(); ++i) {
+    const bool is_plain = queries::sql_name(columns[i]) == columns[i];  // SQLite reserves other words
+    event.append(i == 0 ? " OF " : ", ").append(is_plain ? shown_identifier(columns[i]) : sql::quote_name(columns[i]));
+  }
+  const std::string stored = fmt::format("{} on {}, {}", name, table, sql::to_lower(verb));
   sql::FunctionTrigger body{fit_for_comment(definition)};
-  const sql::ParsedStatement s = sql::parse_statement(condition);
-  for (const size_t column : row_columns(s))
-    body.columns.push_back({std::string{s.at(column - 2)}, sql::quote_name(s.name(column))});
+  for (const sql::RowReference& one : row_columns(condition))
+    body.columns.push_back({condition.substr(one.begin, row_name_size), sql::quote_name(one.column)});
   // Release 0.3 cannot read these kinds, and would skip them because of pg_fires() (RT4).
   const bool is_new_kind = has_transitions() || events.back() == "TRUNCATE";
   const std::string when = timing == "INSTEAD OF" || (is_new_kind && !temporary)
@@ -348,11 +352,10 @@ std::string TriggerCommand::create_text(const std::string& named, bool temporary
 }
 
 std::string TriggerCommand::condition_with(int64_t tableoid) const {
-  const Tokens tokens = scan(condition);
   sql::Edits edits{condition};
-  for (size_t i = 0; i < tokens.size(); ++i)
-    if (tokens.is_any(i, {"old", "new"}) && tokens.is(i + 1, ".") && tokens.is(i + 2, "tableoid"))
-      edits.replace(tokens[i].offset, tokens[i + 2].end(), fmt::format("{}::oid", tableoid));
+  for_each_row_field(condition, [&](const RowField& field, Extent place) {
+    if (field.column == "tableoid") edits.replace(place.begin, place.end, fmt::format("{}::oid", tableoid));
+  });
   return edits.apply();
 }
 
@@ -379,12 +382,11 @@ std::optional<TriggerCommand> trigger_command(const sql::Trigger& trigger) {
   return decoded(trigger.sql, [&]() -> std::optional<TriggerCommand> {
     auto command = TriggerCommand::read(from_comment(stored->source));
     if (!command) return std::nullopt;
-    const sql::ParsedStatement said = sql::parse_statement(command->condition);
-    const std::vector<size_t> before = row_columns(said);
-    sql::Edits edits{said.text};
+    const std::vector<sql::RowReference> before = row_columns(command->condition);
+    sql::Edits edits{command->condition};
     for (size_t i = 0; i < std::min(before.size(), stored->columns.size()); ++i)
-      if (const std::string& now = stored->columns[i].name; said.name(before[i]) != sql::unquote(now))
-        edits.replace(said.tokens[before[i]].offset, said.tokens[before[i]].end(), now);
+      if (const std::string& now = stored->columns[i].name; before[i].column != sql::unquote(now))
+        edits.replace(before[i].begin + row_name_size, before[i].end, "." + now);
     command->condition = edits.apply();
     return *std::move(command);
   });

@@ -88,6 +88,13 @@ struct TriggerCommand {
   bool deferred = false;
   std::string old_table = {}, new_table = {};  // of REFERENCING; empty: none
   bool condition_calls = false;                // a function that is not built in
+  std::vector<std::string> columns = {};       // of UPDATE OF
+
+  struct RowField {
+    bool is_new = false;
+    std::string column = {};  // "*": the whole row
+  };
+  std::vector<RowField> row_fields = {};  // that the condition reads; this and `columns` have the names of `definition`
 
   bool has_transitions() const { return !old_table.empty() || !new_table.empty(); }
 

@@ -9,7 +9,7 @@
 
 namespace ddb::pg {
 
-/// A statement in SQLite's dialect, which has no tree, with the stored names of the temporary relations that it uses or creates.
+/// A statement in SQLite's dialect, with the stored names of the temporary relations that it uses or creates.
 std::string with_temporary_names(std::string_view statement, const Reading& reading);
 
 /// Whether a query in SQLite's words reads a temporary relation.

@@ -58,13 +58,16 @@ std::string array_json(const Array& elements, bool texts = false);
 /// The same of one element.
 codec::Value element_value(const std::optional<std::string>& element);
 
+/// Returns the type below a domain or an array of one, and any other type as it is. Empty: no domains are known.
+using BaseTypeOf = std::function<uint32_t(uint32_t type)>;
+
 /// The binary form (PostgreSQL 15, array_send) of an array in text; elements have that of `type`'s element.
 SqlResult<void> put_array(Bytes& out, const Type& type, std::string_view text, std::span<const Field> parts = {});
 /// The text. 22P03: the bytes are no such array. `depth`: of the records around it.
-SqlResult<codec::Value> take_array(BytesView bytes, const Type& type, size_t depth = 0);
+SqlResult<codec::Value> take_array(BytesView bytes, const Type& type, const BaseTypeOf& base = {}, size_t depth = 0);
 /// The binary form (record_send) of a record in text. 22P03: it does not have these fields.
 SqlResult<void> put_record(Bytes& out, std::string_view text, std::span<const Field> parts);
 /// The text of a record in binary, which a cast still has to check. 22P03: the bytes are none; 54000: it is nested too deeply.
-SqlResult<codec::Value> take_record(BytesView bytes, size_t depth = 0);
+SqlResult<codec::Value> take_record(BytesView bytes, const BaseTypeOf& base = {}, size_t depth = 0);
 
 }  // namespace ddb::pg

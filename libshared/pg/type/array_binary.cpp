@@ -48,13 +48,13 @@ SqlResult<void> put_member(Bytes& out, uint32_t type, const std::optional<std::s
 }
 
 /// Appends the text of the next element or field. If its bytes are missing, only `in` tells so.
-SqlResult<void> take_member(Cut& in, uint32_t type, size_t depth, Array& out) {
+SqlResult<void> take_member(Cut& in, uint32_t type, const BaseTypeOf& base, size_t depth, Array& out) {
   const uint32_t length = in.number();
   if (length == null_length) return out.emplace_back(), SqlResult<void>{};
   const BytesView bytes = in.take(length);
   if (!in.good()) return {};
-  const auto value = is_composite(type)                      ? take_record(bytes, depth)
-                     : type_of(type).element != oid::unknown ? take_array(bytes, type_of(type), depth)
+  const auto value = is_composite(type)                      ? take_record(bytes, base, depth)
+                     : type_of(type).element != oid::unknown ? take_array(bytes, type_of(type), base, depth)
                      : type == oid::numeric && depth > 0     ? take_digits(bytes, Format::binary)
                                                              : take_value(bytes, type, Format::binary);
   if (!value) return std::unexpected(value.error());
@@ -81,13 +81,13 @@ SqlResult<void> put_array(Bytes& out, const Type& type, std::string_view text, s
   return {};
 }
 
-SqlResult<codec::Value> take_array(BytesView bytes, const Type& type, size_t depth) {
+SqlResult<codec::Value> take_array(BytesView bytes, const Type& type, const BaseTypeOf& base, size_t depth) {
   constexpr uint32_t dimensions_max = 6;  // PostgreSQL's
   const auto wrong = [&] { return refuse("22P03", "incorrect binary data format: no " + std::string{type.words}); };
   Cut in{bytes};
   const uint32_t dimensions = in.number();
   (void)in.number();
-  const uint32_t element_type = in.number();
+  const uint32_t element_type = base ? base(in.number()) : in.number();
   if (in.good() && dimensions > dimensions_max) return wrong();
   if (type_of(element_type).element != oid::unknown) return refuse("22P03", "incorrect binary data format: an array of arrays");
   std::vector<uint32_t> sizes;
@@ -100,7 +100,7 @@ SqlResult<codec::Value> take_array(BytesView bytes, const Type& type, size_t dep
   }
   Array elements;
   for (uint64_t i = 0; i < count && in.good(); ++i)
-    if (auto taken = take_member(in, element_type, depth, elements); !taken) return std::unexpected(taken.error());
+    if (auto taken = take_member(in, element_type, base, depth, elements); !taken) return std::unexpected(taken.error());
   if (!in.done()) return wrong();
   return unflatten(elements, sizes);
 }
@@ -111,22 +111,28 @@ SqlResult<void> put_record(Bytes& out, std::string_view text, std::span<const Fi
     return refuse("22P03", "the record \"" + std::string{text} + "\" has no binary form", "ask for the text format");
   put_big_endian(out, parts.size());
   for (size_t i = 0; i < parts.size(); ++i) {
-    put_big_endian(out, parts[i].type);
-    if (auto put = put_member(out, parts[i].type, (*fields)[i], parts[i].parts); !put) return put;
+    const Field& part = parts[i];
+    put_big_endian(out, part.declared != 0 ? part.declared : part.type);
+    const size_t element_at = out.size() + 3 * sizeof(uint32_t);  // behind an array's length, dimensions and flags
+    if (auto put = put_member(out, part.type, (*fields)[i], part.parts); !put) return put;
+    if (part.declared_element == 0 || !(*fields)[i]) continue;
+    Bytes element;
+    put_big_endian(element, part.declared_element);
+    out.replace(element_at, element.size(), element);
   }
   return {};
 }
 
-SqlResult<codec::Value> take_record(BytesView bytes, size_t depth) {
+SqlResult<codec::Value> take_record(BytesView bytes, const BaseTypeOf& base, size_t depth) {
   constexpr size_t depth_max = 5;  // each level doubles the quotes within it
   if (depth == depth_max) return refuse("54000", "the binary record is nested too deeply", "send text");
   Cut in{bytes};
   RecordFields fields;
   for (const uint32_t count = in.number(); in.good() && fields.size() < count;) {
-    const uint32_t type = in.number();
+    const uint32_t type = base ? base(in.number()) : in.number();
     if (in.good() && type_of(type).oid == oid::text && type != oid::text)
       return refuse("0A000", "a binary record with a field of type " + std::to_string(type) + " is not supported", "send text");
-    if (auto taken = take_member(in, type, depth + 1, fields); !taken) return std::unexpected(taken.error());
+    if (auto taken = take_member(in, type, base, depth + 1, fields); !taken) return std::unexpected(taken.error());
   }
   if (!in.done()) return refuse("22P03", "incorrect binary data format: no record");
   return record_text(fields);

@@ -1,11 +1,14 @@
 #include "pg/type/defaults.hpp"
 
+#include <algorithm>
+
 #include "pg/type/numbers.hpp"
 #include "pg/type/types.hpp"
 #include "pg/type/values.hpp"
 #include "pg/type/zone.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -49,25 +52,18 @@ std::optional<std::string> typed_default(std::string_view declared, std::string_
 }
 
 std::string with_typed_defaults(const sql::Table& table, std::string_view create) {
-  const std::string lower = sql::to_lower(create);
-  if (!lower.contains("current_") && !lower.contains("default '")) return std::string{create};
+  if (std::ranges::all_of(table.columns, &std::string::empty, &sql::Column::default_sql)) return std::string{create};
   const sql::ParsedStatement s = sql::parse_statement(create);
-  sql::Edits edits{s.text};
-  const sql::Column* column = nullptr;
-  int depth = 0;
-  for (size_t i = 1; i < s.tokens.size(); ++i) {
-    if (s.symbol(i, "(")) ++depth;
-    if (s.symbol(i, ")")) --depth;
-    if (depth != 1) continue;
-    if ((s.symbol(i - 1, "(") || s.symbol(i - 1, ",")) && s.is_name(i)) column = table.find_column(s.name(i));
-    const bool now = s.is(i, "CURRENT_TIMESTAMP") || s.is(i, "CURRENT_DATE");
-    const std::string moment = now && column != nullptr && s.is(i - 1, "DEFAULT") ? own_moment(*column) : std::string{};
-    if (!moment.empty()) edits.replace(s.tokens[i].offset, s.tokens[i].end(), moment);
-    const bool text = column != nullptr && s.is(i - 1, "DEFAULT") && s.tokens[i].kind == sql::TokenKind::string;
-    if (const auto typed = text ? typed_default(column->type, s.name(i)) : std::nullopt)
-      edits.replace(s.tokens[i].offset, s.tokens[i].end(), *typed);
+  sql::Edits edits{create};
+  const sql::TableDescriptor declared = sql::TableDescriptor::decode(create);
+  for (const sql::Column& column : table.columns) {
+    const auto [first, last] = declared.column(column.name).default_value;
+    if (first + 1 != last) continue;
+    const bool is_text = s.tokens[first].kind == sql::TokenKind::string;
+    if (std::string typed = is_text ? typed_default(column.type, s.name(first)).value_or("") : own_moment(column); !typed.empty())
+      edits.replace(s.tokens[first].offset, s.tokens[first].end(), std::move(typed));
   }
-  return edits.empty() ? std::string{create} : edits.apply();
+  return edits.apply();
 }
 
 }  // namespace ddb::pg

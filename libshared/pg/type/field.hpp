@@ -19,6 +19,8 @@ struct Field {
   uint32_t relation = 0;          // whose column it is; zero: of none
   int16_t place = 0;              // there, from 1
   std::vector<Field> parts = {};  // in binary format: of a record, or of those in an array
+  uint32_t declared = 0;          // of a part with a domain: its type in the catalogs, and that of its elements
+  uint32_t declared_element = 0;
 };
 
 }  // namespace ddb::pg

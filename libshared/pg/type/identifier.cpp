@@ -83,6 +83,16 @@ std::string shown_identifier(std::string_view name) {
   return plain && !is_reserved(name) ? std::string{name} : sql::quote_name(name);
 }
 
+size_t quoted_size(std::string_view value) {
+  size_t size = 0;
+  while (value.substr(size).starts_with('"')) {  // again behind the first of two quotes
+    const size_t close = value.find('"', size + 1);
+    if (close == std::string_view::npos) return 0;
+    size = close + 1;
+  }
+  return size;
+}
+
 std::string shown_literal(std::string_view text) {
   std::string out = sql::quote_text(text);
   if (!text.contains('\\')) return out;

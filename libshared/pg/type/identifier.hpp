@@ -18,6 +18,8 @@ const std::vector<Keyword>& keywords();
 
 /// In quotes where PostgreSQL would read it otherwise: quote_ident().
 std::string shown_identifier(std::string_view name);
+/// The bytes of the name in double quotes that a value begins with, these included; zero: it begins with none.
+size_t quoted_size(std::string_view value);
 /// 'it''s', and E'a\\b' of a\b: quote_literal().
 std::string shown_literal(std::string_view text);
 

@@ -42,9 +42,7 @@ std::string NameResolver::routine(std::string_view name) const {
     for (const auto& [id, one] : schema_.routines)
       if (one.identity.place() == Place{space, name}) return std::string{sql::without_arguments(one.name)};
   }
-  const auto is_stored_so = [&](const auto& entry) { return sql::without_arguments(entry.second.name) == name; };
-  if (std::ranges::any_of(schema_.routines, is_stored_so)) return std::string{name};
-  return sql::stored_name_of_routine(schema_, sql::implied_place(schema_, name));
+  return sql::routine_twin_or_same(schema_, name);
 }
 
 }  // namespace ddb::pg

@@ -6,21 +6,9 @@
 #include "pg/type/identifier.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/hidden_names.hpp"
+#include "sql/parse/written_names.hpp"
 
 namespace ddb::pg {
-
-WrittenName WrittenName::of(std::string_view text) {
-  WrittenName out;
-  sql::Lexer lexer{text, 0};
-  sql::Token part, next;
-  do {
-    part = lexer.next(), next = lexer.next();
-    const std::string_view word = text.substr(part.offset, part.size);
-    out.schema = std::exchange(out.name, part.kind == sql::TokenKind::quoted ? sql::unquote(word) : sql::to_lower(word));
-  } while (text.substr(next.offset, next.size) == ".");
-  if (next.kind != sql::TokenKind::end) out.rest = text.substr(part.end());
-  return out;
-}
 
 std::string temporary_name(std::string_view name) { return sql::plain_stored_name({temporary_schema, name}); }
 
@@ -64,28 +52,25 @@ std::string shown_name(const sql::Schema& schema, std::string_view stored, const
   return visible ? std::string{place.name} : std::string{place.schema} + "." + std::string{place.name};
 }
 
+static std::vector<std::string> existing_schemas(std::vector<std::string> names, std::string_view user,
+                                                 const sql::Schema& schema) {
+  std::ranges::replace(names, std::string_view{"$user"}, user);
+  std::erase_if(names, [&](const std::string& name) { return name != "public" && find_namespace(schema, name) == nullptr; });
+  return names;
+}
+
 std::vector<std::string> path_of(std::string_view setting, std::string_view user, const sql::Schema& schema) {
-  std::vector<std::string> out;
-  const sql::ParsedStatement s = sql::parse_statement(setting);
-  for (size_t i = 0; i < s.tokens.size(); ++i) {
-    if (!s.is_name(i) && s.tokens[i].kind != sql::TokenKind::string) continue;
-    std::string name = s.name(i);
-    if (name == "$user") name = user;
-    if (name == "public" || find_namespace(schema, name) != nullptr) out.push_back(std::move(name));
-  }
-  return out;
+  return existing_schemas(sql::listed_names(setting), user, schema);
 }
 
 std::vector<std::string> path_with_temporaries(std::string_view setting, std::string_view user, const sql::Schema& schema) {
   std::vector<std::string> out = path_of(setting, user, schema);
   if (schema.tables.empty() || schema.tables.rbegin()->first < temporary_ids) return out;
-  for (const sql::Token& token : sql::tokenize(setting)) {
-    if (!sql::same_name(sql::unquote(setting.substr(token.offset, token.size)), "pg_temp")) continue;
-    const auto place = std::ssize(path_of(setting.substr(0, token.offset), user, schema));
-    out.insert(out.begin() + place, {"pg_catalog", std::string{temporary_schema}});
-    return out;
-  }
-  out.emplace(out.begin(), temporary_schema);
+  const std::vector<std::string> listed = sql::listed_names(setting);
+  const auto own = std::ranges::find_if(listed, [](const std::string& name) { return sql::same_name(name, "pg_temp"); });
+  if (own == listed.end()) return out.emplace(out.begin(), temporary_schema), out;
+  const auto place = std::ssize(existing_schemas({listed.begin(), own}, user, schema));
+  out.insert(out.begin() + place, {"pg_catalog", std::string{temporary_schema}});
   return out;
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sql/parse/schema.hpp"
+#include "sql/parse/written_names.hpp"
 #include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg {
@@ -16,14 +17,7 @@ using sql::place_of, sql::temporary_ids, sql::temporary_prefix, sql::temporary_s
 /// In place of a schema, this says that the stored name of a routine follows, which no search path may give another meaning.
 constexpr std::string_view stored_routines = "pg_stored";
 
-/// A name in a text, as regclass and regtype take it: [[database.]schema.]name. Parts without quotes are in lower case.
-struct WrittenName {
-  std::string schema = {};  // empty: it has none
-  std::string name = {};
-  std::string rest = {};  // what follows, such as []
-
-  static WrittenName of(std::string_view text);
-};
+using sql::WrittenName;
 
 /// In quotes where SQL needs them: "Order", or public."Order".
 std::string shown_place(const Place& place, bool with_schema);

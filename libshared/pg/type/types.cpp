@@ -9,6 +9,7 @@
 #include "pg/type/collation.hpp"
 #include "pg/type/interval.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/parse/written_names.hpp"
 #include "sql/row/column_types.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
@@ -148,41 +149,21 @@ constexpr std::pair<std::string_view, uint32_t> aliases[] = {
     {"ltree text", oid::ltree},  {"lquery text", oid::lquery},
 };
 
-/// A declaration's words in lower case, one space between them, and the numbers in its parentheses.
-struct Words {
-  std::string name;
-  std::vector<int32_t> numbers;
+/// A declaration whose name has lost its collation. Its literal has the fields of an interval.
+struct Words : sql::WrittenType {
   std::string collation = {};
   std::string_view ascii_collation = {};
-  std::string fields = {};  // of an interval
 };
 
 Words words_of(std::string_view declared) {
-  Words out;
-  bool inside = false;
-  for (sql::Lexer lexer{declared};;) {
-    const sql::Token token = lexer.next();
-    const std::string_view text = declared.substr(token.offset, token.size);
-    if (token.kind == sql::TokenKind::end) {
-      const size_t collated = out.name.find(collation_word);
-      if (collated == out.name.npos) return out;
-      const std::string_view collation = std::string_view{out.name}.substr(collated + collation_word.size());
-      out.collation = language_collation(collation);
-      out.ascii_collation = collation == "c" ? "C" : collation == "posix" ? "POSIX" : "";
-      out.name.resize(collated);
-      return out;
-    }
-    if (text == "(") inside = true;
-    if (text == ")") inside = false;
-    if (inside && token.kind == sql::TokenKind::integer) {
-      int32_t number = 0;
-      if (std::from_chars(text.begin(), text.end(), number).ec == std::errc{}) out.numbers.push_back(number);
-    } else if (token.kind == sql::TokenKind::string) {
-      out.fields = sql::unquote(text);
-    } else if (!inside && (token.kind == sql::TokenKind::word || token.kind == sql::TokenKind::quoted)) {
-      out.name += (out.name.empty() ? "" : " ") + sql::to_lower(sql::unquote(text));
-    }
-  }
+  Words out{sql::WrittenType::of(declared)};
+  const size_t collated = out.name.find(collation_word);
+  if (collated == out.name.npos) return out;
+  const std::string_view collation = std::string_view{out.name}.substr(collated + collation_word.size());
+  out.collation = language_collation(collation);
+  out.ascii_collation = collation == "c" ? "C" : collation == "posix" ? "POSIX" : "";
+  out.name.resize(collated);
+  return out;
 }
 
 /// Of a column of ranges that CREATE TYPE has made, or of their arrays; unknown: of another.
@@ -228,7 +209,7 @@ int32_t modifier_of(uint32_t type, const Words& words) {
   constexpr int32_t header = 4;
   const std::vector<int32_t>& numbers = words.numbers;
   if (!numbers.empty() && type_of(type).element != oid::unknown) return modifier_of(type_of(type).element, words);
-  if (type == oid::interval) return interval_modifier(words.fields, numbers.empty() ? -1 : numbers[0]).value_or(-1);
+  if (type == oid::interval) return interval_modifier(words.literal, numbers.empty() ? -1 : numbers[0]).value_or(-1);
   if (is_time(type)) return !numbers.empty() && numbers[0] <= 6 ? numbers[0] : -1;
   if (numbers.empty() || numbers[0] < 1 || numbers[0] > 10'485'760) return -1;
   if (is_bits(type)) return numbers[0];
@@ -305,7 +286,7 @@ DeclaredType declared_type(std::string_view declared) {
   const uint32_t range = made_range_of(words);
   const uint32_t known = range != oid::unknown ? range : named(words.name);
   const uint32_t type = known != oid::unknown ? known : by_affinity(words.name);
-  const bool drops_zeros = words.fields.empty() && (is_composite(type) || is_composite_array(type) || has_numeric_ends(type));
+  const bool drops_zeros = words.literal.empty() && (is_composite(type) || is_composite_array(type) || has_numeric_ends(type));
   return {type, modifier_of(type, words), words.name == long_numeric, words.collation, drops_zeros, {}, words.ascii_collation};
 }
 
@@ -352,11 +333,9 @@ std::string with_order(std::string declaration) {
 std::string made_name(std::string_view declared) {
   static constexpr std::array words{enumeration_word,     enumeration_array_word, composite_word,
                                     composite_array_word, range_word,             range_array_word};
-  sql::Lexer lexer{declared};
-  const sql::Token word = lexer.next(), name = lexer.next();
-  const std::string_view kind = declared.substr(word.offset, word.size);
-  if (std::ranges::count(words, kind) == 0) return {};
-  return sql::unquote(declared.substr(name.offset, name.size)) + (kind.contains("_array_") ? "[]" : "");
+  const sql::WrittenType type = sql::WrittenType::of(declared);
+  if (std::ranges::count(words, type.first) == 0) return {};
+  return sql::unquote(type.second) + (type.first.contains("_array_") ? "[]" : "");
 }
 
 std::string key_mark(uint32_t type) { return sql::rowid_type_clause(type_of(type).name); }

@@ -216,6 +216,13 @@ Result<bool> MessageReader::decode() {
   return true;
 }
 
+MessageReader MessageReader::ahead(size_t bytes_max) const {
+  MessageReader copy;
+  copy.buffer_ = buffer_.substr(begin_, bytes_max);
+  copy.started_ = started_;
+  return copy;
+}
+
 Message& MessageReader::take() {
   Message& taken = *front();
   front_ = 1 - front_;

@@ -93,6 +93,8 @@ class MessageReader {
   Message& take();
   /// nullopt: more bytes are needed. bad_data, too_long: no client of ours, or no more; close.
   Result<std::optional<Message>> next();
+  /// Returns a reader of the messages behind the one that peek() has shown, as far as they lie within so many bytes.
+  MessageReader ahead(size_t bytes_max) const;
   /// Bytes that wait.
   size_t waiting() const { return buffer_.size() - begin_; }
   /// Nothing longer is taken before that (SE5).

@@ -131,6 +131,23 @@ std::vector<access_edit::ReplaceRole> AccessDraft::former_names() const {
   return all;
 }
 
+std::vector<DefaultsEdit> AccessDraft::defaults_edits(const Access& all_roles) const {
+  using Verb = DefaultsEdit::Verb;
+  std::vector<DefaultsEdit> all;
+  for (const access_edit::ReplaceRole& role : former_names())
+    all.push_back({.verb = role.after ? Verb::rename_role : Verb::drop_role,
+                   .role = {role.before->name, role.before->id},
+                   .name = role.after ? role.after->name : ""});
+  for (const Step& step : steps_) {
+    for (DefaultsEdit edit : step.change.defaults) {
+      const Role* const role = all_roles.find(edit.role.id);
+      if (role != nullptr) edit.role.name = role->name;
+      if (role != nullptr || edit.role.id == everybody) all.push_back(std::move(edit));
+    }
+  }
+  return all;
+}
+
 Result<std::vector<RoleDependents>> AccessDraft::dependents_elsewhere(const Role& role, bool fences) {
   DDB_ASSERT(main_ != nullptr);
   std::set<uint64_t> skipped{home_.number()};
@@ -175,7 +192,7 @@ Result<void> AccessDraft::check_roles(Catalog& database, const Schema& after, co
   return {};
 }
 
-Result<void> AccessDraft::complete(Catalog& database, const Draft& draft, Schema& after) {
+Result<void> AccessDraft::complete(Catalog& database, Draft& draft, Schema& after) {
   for (const Step& step : steps_)
     if (auto same = step.database.get() == &database ? check_not_replaced(step.change, draft, after) : Result<void>{}; !same)
       return same;
@@ -192,6 +209,7 @@ Result<void> AccessDraft::complete(Catalog& database, const Draft& draft, Schema
     if (!all) return std::unexpected(all.error());
     if (auto valid = check_roles(database, after, grants, **all); !valid) return valid;
     print_policy_roles(after, grants, **all);
+    if (main_ == &database) draft.ticket().record.defaults = defaults_edits(**all);
   }
   set_access(after, std::move(grants));
   return {};

@@ -58,9 +58,11 @@ class AccessDraft {
   std::vector<std::shared_ptr<Catalog>> other_databases() const;
   /// The roles that it has renamed or dropped, in order.
   std::vector<access_edit::ReplaceRole> former_names() const;
+  /// What it does to the settings that sessions begin with. `all_roles`: as it leaves them.
+  std::vector<DefaultsEdit> defaults_edits(const Access& all_roles) const;
   /// Applies its changes to the version that the commit of `draft` is about to publish. 42704, 2BP01, conflict: others have
   /// meanwhile dropped a role that it uses, used one that it drops, or replaced an object that it names.
-  Result<void> complete(Catalog& database, const Draft& draft, Schema& after);
+  Result<void> complete(Catalog& database, Draft& draft, Schema& after);
 
  private:
   struct Step {

@@ -19,12 +19,14 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/parse/text_definition.hpp"
 #include "sql/row/prepare_hook.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/view_text.hpp"
 
 namespace ddb::sql {
 
@@ -41,11 +43,7 @@ void nothing_yet(sqlite3_context*) {}
 bool is_replace(const Head& step) { return step.dml.on_conflict == OnConflict::replace; }
 
 /// The text after AS in CREATE VIEW.
-std::string executed_query_of(const View& view) {
-  const ParsedStatement s = parse_statement(view.sql);
-  const size_t as = find_word(s, {0, s.tokens.size()}, "AS");
-  return as + 1 < s.tokens.size() ? in_main(s.cut({as + 1, s.tokens.size()})) : std::string{};
-}
+std::string executed_query_of(const View& view) { return in_main(ViewText::decode(view.sql).sql); }
 
 /// The query by which a full-text table reads its external content; empty for other tables.
 std::string content_query_of(const Table* table, const Schema& schema) {
@@ -167,8 +165,12 @@ struct Authorizer::Impl final : Examiner {
     return all;
   }
 
-  /// Goes by the words, because a check of rights must not miss a statement that has no tree.
-  static bool joins_by_names(const ParsedStatement& s) { return s.contains(s.all(), "USING") || s.contains(s.all(), "NATURAL"); }
+  /// USING or NATURAL. A statement without a tree counts as one that has them.
+  static bool joins_by_names(const ParsedStatement& s) {
+    return !sources_of(s).empty() && s.tree().may_have(s.all(), [](const SyntaxNode& node) {
+      return node.is_natural || (node.is(NodeKind::names) && node.parent->is(NodeKind::source));
+    });
+  }
 
   /// Adds the columns that SQLite's authorizer does not report. If SQLite cannot plan the statement on the empty tables, as for
   /// writes, all columns of the tables that it reads count.

@@ -6,7 +6,7 @@
 
 #include "sql/access/edits.hpp"
 #include "sql/access/rights.hpp"
-#include "sql/access/statement.hpp"
+#include "sql/parse/access_statement.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::sql {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/result.hpp"
+#include "sql/catalog/session_defaults.hpp"
 #include "sql/change/rebuild_table.hpp"
 #include "sql/parse/access.hpp"
 
@@ -91,6 +92,7 @@ struct AccessChange {
   // The roles and objects that it names, by id, for the checks of the commit.
   std::map<uint64_t, std::string> roles{};
   std::map<uint64_t, std::string> objects{};
+  std::vector<DefaultsEdit> defaults{};  // only in the main database; apply_change() ignores them
 };
 
 /// After an error `access` is to be thrown away. 42710, 0LP01, 2BP01: the result would be invalid. conflict: another transaction

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "sql/parse/lexer.hpp"
+#include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
-#include "sql/parse/sources.hpp"
 
 namespace ddb::sql {
 
@@ -14,7 +14,7 @@ namespace {
 bool is_given_value(const ParsedStatement& s, size_t token) {
   const TokenKind kind = token < s.tokens.size() ? s.tokens[token].kind : TokenKind::end;
   return kind == TokenKind::integer || kind == TokenKind::real || kind == TokenKind::blob || kind == TokenKind::parameter ||
-         (kind == TokenKind::string && !s.symbol(token + 1, "."));
+         kind == TokenKind::string;
 }
 
 bool is_comparing(const ParsedStatement& s, size_t token) { return s.is_any(token, {"=", "<>", "<", "<=", ">", ">="}); }
@@ -30,11 +30,11 @@ struct HarmlessConditions::Comparison {
 HarmlessConditions::HarmlessConditions(const ParsedStatement& s, std::vector<Source> tables,
                                        std::function<bool(std::string_view)> is_cast)
     : s_{s}, tables_{std::move(tables)}, is_cast_{std::move(is_cast)} {
-  for (const Source& table : tables_) table_tokens_.insert({table.name, table.alias});
   std::map<std::string, size_t> uses;
-  for (size_t i = 0; i < s.tokens.size(); ++i)
-    if (s.is_name(i) && !s.symbol(i + 1, ".") && !s.symbol(i - 1, ".") && !table_tokens_.contains(i)) ++uses[to_lower(s.name(i))];
-  for (const Source& table : tables_) ++uses[to_lower(s.name(table.alias))];
+  const DmlHead change = explained_head(s).dml;
+  ++uses[to_lower(change.alias.empty() ? change.table : change.alias)];
+  for (const SyntaxNode& node : s.tree().nodes())
+    if (node.is(NodeKind::source)) ++uses[to_lower(s.name(label_of(node)))];
   for (const Source& table : tables_)
     if (std::string label = to_lower(s.name(table.alias)); uses[label] == 1) labels_.emplace(std::move(label), table.alias);
 }
@@ -47,24 +47,37 @@ bool HarmlessConditions::surround(const Source& source) const {
   if (select.child(NodeKind::having) != nullptr || std::ranges::count_if(query->children, is_arm) > 1) return false;
   const size_t from = select[1].span.first, end = std::max(select[1].span.last, select.span_of(NodeKind::where).last);
   if (source.name < from || source.name >= end) return false;
-  for (size_t i = from; i < end; ++i) {
-    const bool compares = is_comparing(s_, i) || s_.is_any(i, {"(", ")", ",", ".", "-"});
-    if (!compares && !is_given_value(s_, i) && !is_harmless_word(i, select[0].span)) return false;
-  }
-  return std::ranges::all_of(sources_of(s_), [&](const SourceName& one) {
-    return one.name < from || one.name >= end || table_tokens_.contains(one.name);
-  });
+  return !s_.tree().may_have({from, end}, [&](const SyntaxNode& node) { return !is_harmless(node, select[0]); });
 }
 
-bool HarmlessConditions::is_harmless_word(size_t token, TokenSpan results) const {
-  if (s_.is_any(token, {"FROM", "JOIN", "ON", "WHERE", "AND", "OR", "NOT", "NULL", "IS", "IN", "BETWEEN", "AS", "COLLATE"}))
-    return true;
-  if (!s_.is_name(token) || s_.symbol(token + 1, "(")) return false;
-  if (table_tokens_.contains(token) || s_.symbol(token + 1, ".") || s_.is_any(token - 1, {".", "COLLATE"})) return true;
-  // A name without a table may stand for a result, and these words may be names.
-  for (size_t i = results.first; i < results.last; ++i)
-    if (s_.is_name(i) && same_name(s_.name(i), s_.name(token))) return false;
-  return s_.is_any(token, {"LEFT", "INNER", "CROSS", "TRUE", "FALSE"});
+/// Of the node itself, whatever its children are.
+bool HarmlessConditions::is_harmless(const SyntaxNode& node, const SyntaxNode& results) const {
+  // A name without a table may stand for a result, and to SQLite TRUE and FALSE are names first.
+  const auto is_its_alias = [&](const SyntaxNode* result) { return same_name(s_.name(result->token), s_.name(node.token)); };
+  switch (node.kind) {
+    case NodeKind::column: return qualifier_of(node) != SyntaxNode::no_token;
+    case NodeKind::literal:
+      return is_given_value(s_, node.token) ||
+             (s_.is_any(node.token, {"NULL", "TRUE", "FALSE"}) && std::ranges::none_of(results.children, is_its_alias));
+    case NodeKind::table: return std::ranges::count(tables_, node.token, &Source::name) > 0;
+    case NodeKind::source: return node[0].is(NodeKind::table) || node.token == SyntaxNode::no_token;
+    case NodeKind::join: return !node.keeps_right && !node.is_natural;
+    case NodeKind::unary:
+    case NodeKind::binary: return is_comparing(s_, node.token) || s_.is_any(node.token, {"-", "NOT", "IS"});
+    case NodeKind::from:
+    case NodeKind::nested_join:
+    case NodeKind::on:
+    case NodeKind::where:
+    case NodeKind::parentheses:
+    case NodeKind::row:
+    case NodeKind::collate:
+    case NodeKind::null_test:
+    case NodeKind::between:
+    case NodeKind::in:
+    case NodeKind::conjunction:
+    case NodeKind::disjunction: return true;
+    default: return false;
+  }
 }
 
 std::string HarmlessConditions::of_source(const Source& source, std::string_view alias) const {
@@ -98,8 +111,10 @@ std::string HarmlessConditions::chosen(const Source& source, std::string_view al
       continue;
     // SQLite tests a constant before it reads any row, so no row decides whether a cast fails.
     for (const TokenSpan cast : one.casts) out.append(" AND typeof(").append(s_.cut(cast)).append(") <> ''");
-    out += " AND";
-    for (size_t i = span.first; i < span.last; ++i) (out += ' ') += s_.symbol(i + 1, ".") && is_own(i) ? alias : s_.at(i);
+    Edits edits{s_.text};
+    for (const size_t label : one.labels)
+      if (is_own(label)) edits.replace(s_.tokens[label].offset, s_.tokens[label].end(), std::string{alias});
+    out.append(" AND ").append(edits.apply(s_.tokens[span.first].offset, s_.tokens[span.last - 1].end()));
   }
   return out;
 }

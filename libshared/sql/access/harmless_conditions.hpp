@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <functional>
 #include <map>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,12 +37,11 @@ class HarmlessConditions {
   std::string chosen(const Source& source, std::string_view alias, TokenSpan where, TokenSpan beside) const;
   bool is_comparison(const SyntaxNode& term, Comparison& out) const;
   bool takes_operand(const SyntaxNode& node, Comparison& out) const;
-  bool is_harmless_word(size_t token, TokenSpan results) const;
+  bool is_harmless(const SyntaxNode& node, const SyntaxNode& results) const;
 
   const ParsedStatement& s_;
   std::vector<Source> tables_;
   std::function<bool(std::string_view)> is_cast_;
-  std::set<size_t> table_tokens_;
   std::map<std::string, size_t> labels_;  // in lower case: tokens of the aliases that can only mean one of the tables
 };
 

@@ -1,7 +1,6 @@
 #include "sql/access/policies.hpp"
 
 #include <fmt/format.h>
-#include <sqlite3.h>
 
 #include <algorithm>
 #include <utility>
@@ -16,6 +15,8 @@
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/view_text.hpp"
 
 namespace ddb::sql {
 
@@ -23,29 +24,13 @@ namespace {
 
 using ReadSource = HarmlessConditions::Source;
 
-bool is_keyword_at(const ParsedStatement& s, size_t token) {
-  return s.tokens[token].kind == TokenKind::word &&
-         sqlite3_keyword_check(s.at(token).data(), static_cast<int>(s.at(token).size())) != 0;
-}
-
-ReadSource with_alias(const ParsedStatement& s, size_t name) {
-  if (s.is(name + 1, "AS")) return {name, name + 2};
-  return {name, s.is_name(name + 1) && !is_keyword_at(s, name + 1) ? name + 1 : name};
-}
-
-bool has_name(const ParsedStatement& s, std::string_view name) {
-  for (size_t i = 0; i < s.tokens.size(); ++i)
-    if (s.is_name(i) && same_name(s.name(i), name) && (s.is_identifier(i) || s.symbol(i + 1, "."))) return true;
-  return false;
-}
-
 /// To SQLite TRUE and FALSE are names first, which a column of a query around them could have.
 std::string without_truth_words(std::string_view text) {
   const ParsedStatement s = parse_statement(text);
   Edits edits{text};
-  for (size_t i = 0; i < s.tokens.size(); ++i)
-    if ((s.is(i, "TRUE") || s.is(i, "FALSE")) && !s.symbol(i - 1, "."))
-      edits.replace(s.tokens[i].offset, s.tokens[i].end(), s.is(i, "TRUE") ? "1" : "0");
+  for (const SyntaxNode& node : s.tree().nodes())
+    if (node.is(NodeKind::literal) && s.is_any(node.token, {"TRUE", "FALSE"}))
+      edits.replace(s.tokens[node.token].offset, s.tokens[node.token].end(), s.is(node.token, "TRUE") ? "1" : "0");
   return edits.apply();
 }
 
@@ -113,6 +98,9 @@ class Securer {
   void require(SqlResult<void> done) {
     if (!done && !error_) error_ = std::move(done.error());
   }
+  void require_tree(const ParsedStatement& s) {
+    if (s.tree().root() == nullptr) cannot("this statement", "it cannot be determined where its policies belong");
+  }
   template <class Found>
   Found found(Result<Found> result) {
     if (!result)
@@ -129,19 +117,19 @@ class Securer {
   /// Tables and views of the schema that a name in FROM certainly means. A statement that says "main." is one of ddb's own, and needs all rows.
   std::vector<ReadSource> named_sources(const Text& text, const std::set<Touch>& touched) const {
     const ParsedStatement& s = text.s;
-    const SyntaxTree& tree = s.tree();
     std::vector<ReadSource> out;
-    for (const auto& [schema, name] : sources_of(s)) {
-      const bool is_target = !text.head.dml.target.empty() && name == text.head.dml.target.last - 1;
-      if (is_target || (schema != name) != text.stored || s.symbol(name + 1, "(") || s.is(schema - 1, "IN")) continue;
-      const auto is_it = [&](const Touch& touch) { return same_name(touch.object, s.name(name)); };
-      if (text.stored || (tree.common_table_at(name) == nullptr && std::ranges::any_of(touched, is_it)))
-        out.push_back(with_alias(s, name));
+    for (const SyntaxNode& node : s.tree().nodes()) {
+      if (!node.is(NodeKind::table) || !node.parent->is(NodeKind::source) || (node.span.first != node.token) != text.stored)
+        continue;
+      const auto is_it = [&](const Touch& touch) { return same_name(touch.object, s.name(node.token)); };
+      if (text.stored || (node.common_table == nullptr && std::ranges::any_of(touched, is_it)))
+        out.push_back({node.token, label_of(*node.parent)});
     }
     return out;
   }
 
   std::string secured(const Text& text) {
+    require_tree(text.s);
     if (error_) return {};
     const ParsedStatement& s = text.s;
     const DmlHead& change = text.head.dml;
@@ -204,11 +192,13 @@ class Securer {
 
   std::string visible_rows(const Text& text, const ReadSource& source, const Table& table, const HarmlessConditions& harmless) {
     const ParsedStatement& s = text.s;
-    for (const std::string_view rowid : {"rowid", "_rowid_", "oid"})
-      for (size_t i = 0; table.find_column(rowid) == nullptr && i < s.tokens.size(); ++i)
-        if (s.is_identifier(i) && same_name(s.name(i), rowid) &&
-            (!s.symbol(i - 1, ".") || same_name(s.name(i - 2), s.name(source.alias))))
-          cannot("table " + table.name, "the statement needs its rowids: give it a primary key");
+    const auto is_rowid = [&](const SyntaxNode& node) {
+      const std::string name = node.is(NodeKind::column) ? to_lower(s.name(node.token)) : "";
+      if ((name != "rowid" && name != "_rowid_" && name != "oid") || table.find_column(name) != nullptr) return false;
+      return qualifier_of(node) == SyntaxNode::no_token || same_name(s.name(qualifier_of(node)), s.name(source.alias));
+    };
+    if (s.tree().may_have(s.all(), is_rowid))
+      cannot("table " + table.name, "the statement needs its rowids: give it a primary key");
     const std::string alias = fmt::format("visible_{}", ++names_);
     if (same_name(alias, changed_)) cannot("table " + table.name, "a policy needs the name " + alias);
     RowTests tests = tests_of(table, "select", false, alias, text.rights);
@@ -222,10 +212,7 @@ class Securer {
   /// As in PostgreSQL, the policies within a view are those for its owner, or with security_invoker for the caller.
   std::string rows_of_view(const View& view, const std::string& columns) {
     const auto owner = examiner_.rights_of_view(view.id);
-    const std::string runnable = runnable_sql(view);
-    const ParsedStatement create = parse_statement(runnable);
-    const size_t as = find_word(create, {0, create.tokens.size()}, "AS");
-    const std::string query = without_truth_words(in_main(create.cut({as + 1, create.tokens.size()})));
+    const std::string query = without_truth_words(in_main(ViewText::decode(runnable_sql(view)).sql));
     if (!owner) cannot("view " + view.name, "its owner does not exist any more");
     if (!takes_step()) return {};
     const std::string rows = secured({.s = parse_statement(query), .rights = *owner, .stored = true});
@@ -288,11 +275,13 @@ class Securer {
     const std::string sql = whole.substr(head.size());
     const ParsedStatement s = parse_statement(sql);
     Edits edits{sql};
-    for (size_t i = 0; i < s.tokens.size(); ++i) {
-      const bool labels = s.is_name(i) && (s.symbol(i + 1, ".") || s.is(i - 1, "AS")) && !s.is(i, "main");
-      if (labels && (same_name(s.name(i), unquote(alias)) || same_name(s.name(i), changed_)))
-        cannot("table " + table.name, "a policy needs the name " + s.name(i));
-      if (labels && s.at(i) == read->alias) edits.replace(s.tokens[i].offset, s.tokens[i].end(), alias);
+    require_tree(s);
+    for (const SyntaxNode& node : s.tree().nodes()) {
+      const size_t label = node.is(NodeKind::source) ? node.token : qualifier_of(node);
+      if (label == SyntaxNode::no_token) continue;
+      if (same_name(s.name(label), unquote(alias)) || same_name(s.name(label), changed_))
+        cannot("table " + table.name, "a policy needs the name " + s.name(label));
+      if (s.at(label) == read->alias) edits.replace(s.tokens[label].offset, s.tokens[label].end(), alias);
     }
     return edits.apply();
   }
@@ -303,7 +292,7 @@ class Securer {
   Edits stand_in_for_target(const Text& text, const Table& table) {
     const ParsedStatement& s = text.s;
     const DmlHead& change = text.head.dml;
-    const bool resolves = change.on_conflict != OnConflict::none || has_name(parse_statement(table.sql), "CONFLICT");
+    const bool resolves = change.on_conflict != OnConflict::none || descriptor_of(table).has_conflict_clause;
     const std::vector<UpsertClause> upserts = upsert_clauses(s, change);
     if (resolves || upserts.size() > 1)
       cannot("table " + table.name, "SQLite's own ways to resolve conflicts cannot follow policies");

@@ -17,12 +17,6 @@ Touch replacement_in(const std::string& object, ReplacedBy cause) {
   return {Right::erase, object, {'\0', static_cast<char>(cause)}};
 }
 
-bool replaces_on_conflict(const TableDescriptor::Key& key) {
-  const ParsedStatement s = parse_statement(key.sql);
-  const size_t on = find_word(s, s.all(), "ON");
-  return s.is(on + 1, "CONFLICT") && s.is(on + 2, "REPLACE");
-}
-
 bool writes_replacing_key(const Touch& write, const Table& table) {
   const auto is_written = [&](const std::string& name) {
     const Column* const column = table.find_column(name);
@@ -31,13 +25,15 @@ bool writes_replacing_key(const Touch& write, const Table& table) {
            column->generated != Generated::no;
   };
   return std::ranges::any_of(descriptor_of(table).keys, [&](const TableDescriptor::Key& key) {
-    return std::ranges::any_of(key.columns, is_written) && replaces_on_conflict(key);
+    return std::ranges::any_of(key.columns, is_written) && key.replaces;
   });
 }
 
 }  // namespace
 
-bool has_replacing_key(const Table& table) { return std::ranges::any_of(descriptor_of(table).keys, replaces_on_conflict); }
+bool has_replacing_key(const Table& table) {
+  return std::ranges::any_of(descriptor_of(table).keys, &TableDescriptor::Key::replaces);
+}
 
 std::vector<Head> trigger_steps(const ParsedStatement& trigger) {
   std::vector<Head> steps;

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <bit>
 #include <utility>
 #include <vector>
 
@@ -12,31 +11,10 @@
 
 namespace ddb::sql {
 
-std::vector<Right> each_right(Rightset rights) {
-  std::vector<Right> all;
-  for (Rightset one = 1; one <= static_cast<Rightset>(Right::execute); one <<= 1)
-    if ((rights & one) != 0) all.push_back(static_cast<Right>(one));
-  return all;
-}
-
-std::string_view to_string(Right right) {
-  constexpr std::array by_bit{"SELECT",  "INSERT", "UPDATE", "DELETE",  "TRUNCATE",  "REFERENCES",
-                              "TRIGGER", "CREATE", "USAGE",  "CONNECT", "TEMPORARY", "EXECUTE"};
-  return by_bit.at(static_cast<size_t>(std::countr_zero(static_cast<Rightset>(right))));
-}
-
-std::string_view to_string(DefaultsOn kind) {
-  return std::array{"", "TABLES", "SEQUENCES", "FUNCTIONS", "SCHEMAS"}.at(static_cast<size_t>(kind));
-}
-
 Rightset rights_of_kind(DefaultsOn kind) {
   if (kind == DefaultsOn::tables) return relation_rights;
   if (kind == DefaultsOn::sequences) return sequence_rights;
   return kind == DefaultsOn::functions ? routine_rights : schema_rights;
-}
-
-Error access_error(SqlState state, std::string message, std::string hint) {
-  return Error{Code::refused, std::move(message), std::move(hint)}.with(state);
 }
 
 Error denied(std::string_view kind, std::string_view name, Right right) {

@@ -13,17 +13,9 @@
 
 namespace ddb::sql {
 
-/// The rights in a set that statements can name.
-std::vector<Right> each_right(Rightset rights);
-/// "SELECT", for a result of each_right().
-std::string_view to_string(Right right);
-/// "TABLES", for the kind() of a DefaultGrant.
-std::string_view to_string(DefaultsOn kind);
 /// All rights that such objects can have.
 Rightset rights_of_kind(DefaultsOn kind);
 
-/// Code::refused, with this state.
-Error access_error(SqlState state, std::string message, std::string hint = {});
 /// "permission denied for table t", and what is missing.
 Error denied(std::string_view kind, std::string_view name, Right right);
 Error no_such_role(const std::string& name);

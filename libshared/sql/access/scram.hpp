@@ -13,7 +13,6 @@
 namespace ddb::sql {
 
 constexpr int scram_iterations = 4096;  // as PostgreSQL
-constexpr size_t password_bytes_max = 1000;
 
 /// What is kept instead of a password.
 struct Verifier {

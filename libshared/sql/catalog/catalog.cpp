@@ -244,9 +244,9 @@ Result<void> Catalog::look_for(std::string_view statement) {
 }
 
 std::string Catalog::gateway_name() const { return impl_->gateway.name(); }
-Result<void> Catalog::execute(std::string_view ddl, const CompleteDefinition& complete) {
+Result<void> Catalog::execute(std::string_view ddl, const DefinitionFields& fields) {
   const JobClaims::Scope scope{job_claims()};
-  return impl_->changer.execute(ddl, complete);
+  return impl_->changer.execute(ddl, fields);
 }
 Result<void> Catalog::finish_change(uint64_t table) {
   const JobClaims::Scope scope{job_claims()};

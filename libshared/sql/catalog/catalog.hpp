@@ -100,6 +100,8 @@ struct CatalogOptions {
   RowIds::Shared* shared_row_ids = nullptr;
   /// Outlives the catalog, whose sessions must share a thread then. nullptr: nobody counts.
   BatchCounts* batch_counts = nullptr;
+  /// Returns whether the database was a SQLite file, so that new tables are stored by rowid (schema/rowid_layout.hpp). Empty: it was not.
+  std::function<bool()> is_adopted = {};
 };
 
 class Catalog;
@@ -114,13 +116,18 @@ class Statistics;
 enum class Side : uint8_t;
 struct MigrationAttempt;
 struct MigrationOrder;
+struct StatedIdentity;
 
 /// Commits the rows of a transaction whose definitions are being committed, `marker` among them. Empty: it has none that others could
 /// read without its definitions.
 using CommitRows = std::function<Result<void>(env::Write marker)>;
 
-/// Adds owners and grants to the version that a definition is about to publish. It may be called again.
-using CompleteDefinition = std::function<Result<void>(const Schema& before, Schema& after)>;
+/// What a definition has beside its DDL.
+struct DefinitionFields {
+  const std::vector<StatedIdentity>* identities = nullptr;  // nullptr: it states none
+  /// Adds owners and grants to the version that is about to be published. It may be called again.
+  std::function<Result<void>(const Schema& before, Schema& after)> complete = {};
+};
 
 /// One transaction's hold on a schema version. Released by destruction. Not thread-safe.
 class SchemaPin final : public env::Lease {
@@ -185,7 +192,7 @@ class Catalog {
   /// Runs one CREATE, DROP or ALTER to its end: backfills, waits for the other gateways.
   /// The caller holds no pin: within a transaction, draft() is for that.
   /// failed: SQLite's message. A UNIQUE violation in a backfill names the values, and leaves no index.
-  Result<void> execute(std::string_view ddl, const CompleteDefinition& complete = {});
+  Result<void> execute(std::string_view ddl, const DefinitionFields& fields = {});
   /// Finishes the table's indexes, move or new primary key for a gateway that has left them (JB3). A change that the rows do not allow is
   /// undone, with the error of execute(); after other errors it stays unfinished.
   Result<void> finish_change(uint64_t table);

@@ -44,10 +44,8 @@ env::LockMode mode_outside_transaction(const ParsedStatement& s) {
 }
 
 uint64_t object_changed_by(const ParsedStatement& s, const Schema& schema) {
-  if (s.head.kind == StatementKind::create) {
-    const bool attaches = s.head.tag == "CREATE INDEX" || s.head.tag == "CREATE TRIGGER";
-    return attaches ? id_of_relation(schema, name_at(s, find_word(s, {0, s.tokens.size()}, "ON") + 1)) : 0;
-  }
+  if (s.head.kind == StatementKind::create)
+    return s.head.on_table.empty() ? 0 : id_of_relation(schema, s.own_name(s.head.on_table));
   const std::string name = name_at(s, s.is(0, "REINDEX") ? 1 : 2);
   if (name.empty()) return 0;
   if (!s.is(1, "TRIGGER")) {  // only triggers have names of their own

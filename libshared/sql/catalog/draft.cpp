@@ -83,13 +83,13 @@ void Draft::take(Schema schema) {
   undo_.push_back(std::exchange(schema_, sealed(std::move(schema))));
 }
 
-Result<void> Draft::execute(std::string_view ddl, const Sample& sample) {
+Result<void> Draft::execute(std::string_view ddl, const Sample& sample, const StatedIdentities& stated) {
   if (auto reserved = ensure_ids(parse_statement(ddl).tokens.size()); !reserved) return reserved;
   const auto at = shadow();
   if (!at) return std::unexpected(at.error());
   ShadowCatalog& shadow = **at;
   shadow.number_from(next_id_);
-  auto after = shadow.execute(ddl);
+  auto after = shadow.execute(ddl, {}, stated);
   if (!after) return std::unexpected(after.error());
   std::map<std::string, Row> samples;
   for (const std::string& name : grown(*schema_, *after)) {
@@ -102,12 +102,13 @@ Result<void> Draft::execute(std::string_view ddl, const Sample& sample) {
   }
   if (!samples.empty()) {
     if (auto undone = shadow.undo(); !undone) return undone;
-    after = shadow.execute(ddl, samples);
+    after = shadow.execute(ddl, samples, stated);
     if (!after) return std::unexpected(after.error());
   }
   if (after->version == schema_->version) return {};
+  const bool is_laid_out = drafts_.gateway().lay_out_new_tables(*schema_, *after);
   take(*std::move(after));
-  if (has_unfilled_) shadow.adopt(*schema_);
+  if (has_unfilled_ || is_laid_out) shadow.adopt(*schema_);
   return {};
 }
 
@@ -126,9 +127,9 @@ Result<void> Draft::alter(const AlterTable& wanted) {
   return {};
 }
 
-Result<void> Draft::restate(std::span<const Restatement> restatements) {
+Result<void> Draft::restate(std::span<const Restatement> restatements, const StatedIdentities& stated) {
   if (auto reserved = ensure_ids(1); !reserved) return reserved;
-  auto after = restated_schema(*schema_, restatements);
+  auto after = restated_schema(*schema_, restatements, stated);
   if (!after) return std::unexpected(after.error());
   take(*std::move(after));
   shadow_.reset();

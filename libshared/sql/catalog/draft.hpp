@@ -30,11 +30,11 @@ class Draft {
   /// Any row of a table, as the transaction sees it; nullopt: it has none.
   using Sample = std::function<Result<std::optional<Row>>(const Table&)>;
   /// Runs one CREATE, DROP or ALTER. On an error nothing has changed. New indexes hold no entries yet.
-  Result<void> execute(std::string_view ddl, const Sample& sample);
+  Result<void> execute(std::string_view ddl, const Sample& sample, const StatedIdentities& stated = {});
   /// The same of a change that SQLite does not know.
   Result<void> alter(const AlterTable& wanted);
   /// Gives objects other texts: see restated_schema().
-  Result<void> restate(std::span<const Restatement> restatements);
+  Result<void> restate(std::span<const Restatement> restatements, const StatedIdentities& stated = {});
 
   /// SC13: its changes, and its marks, become changes of this newer schema. On an error nothing has changed. conflict: as merge().
   Result<void> rebase(std::shared_ptr<const Schema> base);
@@ -57,7 +57,7 @@ class Draft {
   Result<void> with_shadow(const std::function<Result<void>(sqlite3*)>& use);
 
   /// Changes roles' rights with the commit. `edit` may be called more than once; an error of it ends the transaction.
-  using EditAccess = std::function<Result<void>(const Draft& draft, Schema& after)>;
+  using EditAccess = std::function<Result<void>(Draft& draft, Schema& after)>;
   Result<void> edit_access(EditAccess edit) {
     edit_access_ = std::move(edit);
     return ensure_ids(1);  // a transaction without definitions has no ticket yet

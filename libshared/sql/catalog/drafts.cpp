@@ -10,6 +10,7 @@
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/catalog/frozen_tables.hpp"
 #include "sql/catalog/named_txn.hpp"
+#include "sql/catalog/schema_level.hpp"
 #include "sql/catalog/stored_access.hpp"
 #include "sql/row/attempts.hpp"
 
@@ -208,7 +209,9 @@ Result<bool> Drafts::not_swept(const DraftTicket& ticket) {
 
 Result<bool> Drafts::publish(const DraftTicket& ticket, const StoredSchema& before, const Schema& after,
                              const std::vector<env::KeySpan>& dropped) {
-  const auto saved = gateway_.save(before, after, dropped, {{{ticket.key(), ticket.seen}}, {erase(ticket)}});
+  AlsoInMeta also{{{ticket.key(), ticket.seen}}, {erase(ticket)}};
+  if (auto added = add_defaults_writes(meta_, ticket.record.defaults, also); !added) return std::unexpected(added.error());
+  const auto saved = gateway_.save(before, after, dropped, std::move(also));
   if (!saved || *saved) return saved;
   return not_swept(ticket);
 }
@@ -258,7 +261,11 @@ Result<void> Drafts::finish(const DraftTicket& ticket, bool committed) {
   for (bool is_over = false; !is_over;) {
     const auto now = gateway_.newest();
     if (!now) return std::unexpected(now.error());
-    if (now->committing != ticket.key()) break;  // another gateway was faster
+    if (now->committing != ticket.key()) {  // another gateway was faster
+      const bool may_lack = committed && !ticket.record.defaults.empty() && !gateway_.all_know(level_of_drafted_settings);
+      if (auto stored = may_lack ? edit_defaults(meta_, ticket.record.defaults) : Result<void>{}; !stored) return stored;
+      break;
+    }
     if (auto all = committed ? gateway_.wait_for(now->schema.version) : Result<void>{}; !all) return all;  // SC1
     const auto saved = committed ? define(ticket, *now) : let_go(ticket, *now);
     if (!saved && saved.error().code != Code::unknown_outcome) return std::unexpected(saved.error());
@@ -312,7 +319,9 @@ Result<void> Drafts::await_outcome() {
 Result<bool> Drafts::define(const DraftTicket& ticket, const StoredSchema& now) {
   const auto after = committed_schema(now.schema, ticket.record);
   if (!after) return std::unexpected(after.error());
-  return gateway_.save(now, *after, ticket.record.dropped, {{}, {erase(ticket)}});
+  AlsoInMeta also{{}, {erase(ticket)}};
+  if (auto added = add_defaults_writes(meta_, ticket.record.defaults, also); !added) return std::unexpected(added.error());
+  return gateway_.save(now, *after, ticket.record.dropped, std::move(also));
 }
 
 /// The same.

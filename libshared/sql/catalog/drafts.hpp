@@ -31,6 +31,7 @@
 #include "env/kv.hpp"
 #include "env/meta.hpp"
 #include "sql/catalog/gateway_schema.hpp"
+#include "sql/catalog/session_defaults.hpp"
 #include "sql/schema/in_doubt_schema.hpp"
 #include "sql/schema/schema_merge.hpp"
 #include "sql/schema/shadows.hpp"
@@ -58,10 +59,11 @@ struct DraftRecord {
   std::vector<env::KeySpan> dropped{};
   std::vector<Access> access{};            // roles' rights after it; empty: they do not change
   std::vector<env::MetaOp> access_keys{};  // instead of `access`, if that is stored split: the keys that change
+  std::vector<DefaultsEdit> defaults{};    // only in the main database
 
   static constexpr auto fields() {
     return FieldList<&DraftRecord::gateway, &DraftRecord::ids, &DraftRecord::changes, &DraftRecord::dropped, &DraftRecord::access,
-                     &DraftRecord::access_keys>{};
+                     &DraftRecord::access_keys, &DraftRecord::defaults>{};
   }
 };
 
@@ -90,6 +92,7 @@ class Drafts {
       : meta_{meta}, kv_{kv}, gateway_{gateway}, sleep_{std::move(sleep)} {}
 
   Shadows& shadows() { return shadows_; }
+  GatewaySchema& gateway() { return gateway_; }
 
   /// `count` ids more, one after the other.
   Result<IdBlock> reserve(DraftTicket& ticket, uint64_t count);

@@ -11,8 +11,11 @@
 #include "sql/catalog/schema_copy.hpp"
 #include "sql/catalog/schema_level.hpp"
 #include "sql/catalog/stored_access.hpp"
+#include "sql/parse/rewriter.hpp"
 #include "sql/row/attempts.hpp"
+#include "sql/schema/rowid_layout.hpp"
 #include "sql/schema/schema_merge.hpp"
+#include "sql/schema_text/typed_table.hpp"
 
 namespace ddb::sql {
 
@@ -344,6 +347,25 @@ Result<Revision> GatewaySchema::save_head(const StoredSchema& before, StoredSche
 bool GatewaySchema::may_split_access(const StoredSchema& before, const Schema& after) {
   return !before.has_split_access && options_.cluster_level && should_split_access(before.schema, after) &&
          options_.cluster_level() >= split_access_cluster_level && lease_.all_know(split_access_level().number);
+}
+
+/// A typed table is one of PostgreSQL's clients, which know no rowids.
+bool GatewaySchema::lay_out_new_tables(const Schema& before, Schema& after) {
+  constexpr uint32_t cluster_level = 9, schema_level = 14;
+  if (!options_.is_adopted || !options_.is_adopted()) return false;
+  std::vector<uint64_t> ids;
+  for (const auto& [id, table] : after.tables)
+    if (can_store_by_rowid(table) && !before.tables.contains(id) && !is_typed(table) && !rowid_name(table).empty())
+      ids.push_back(id);
+  if (ids.empty()) return false;
+  if (std::ranges::none_of(before.tables, [](const auto& one) { return one.second.has_key_beside_rowid(); })) {
+    if ((options_.cluster_level && options_.cluster_level() < cluster_level) || !all_know(schema_level)) return false;
+  }
+  for (const uint64_t id : ids) {
+    Table& table = after.tables.edit(id);
+    store_by_rowid(table, table.primary_key_index);
+  }
+  return true;
 }
 
 /// SC11. Who does not know `after` is kept out first, and then looked for: else he could come in between.

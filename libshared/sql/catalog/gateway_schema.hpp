@@ -82,6 +82,9 @@ class GatewaySchema {
   Result<void> await_commits(uint64_t version);
   /// refused: a living gateway's program does not know the level (schema_level.hpp); it is named.
   Result<void> all_know(uint32_t level) { return lease_.all_know(level); }
+  /// In an adopted database, stores the tables that only `after` has by rowid, unless an earlier release may use them. Returns whether
+  /// it has changed any. May wait.
+  bool lay_out_new_tables(const Schema& before, Schema& after);
   /// Tells other gateways which version this one uses, as tick() does.
   Result<void> announce();
 

@@ -268,6 +268,10 @@ class NamedKv::Txn final : public env::KvTxn {
   Result<env::BatchPage> read_batch(const env::BatchRequest& request) override { return txn_->read_batch(request); }
   void note_read(env::KeySpan span) override { txn_->note_read(std::move(span)); }
   Result<bool> get_together(std::span<env::KeyGroup> groups) override { return txn_->get_together(groups); }
+  void read_cells(env::Cells cells) override { txn_->read_cells(cells); }
+  void prefetch(const std::vector<env::KeyGuess>& guesses) override { txn_->prefetch(guesses); }
+  bool has_prefetched() const override { return txn_->has_prefetched(); }
+  void discard_prefetched() override { txn_->discard_prefetched(); }
   void validate_reads(bool on) override { txn_->validate_reads(on); }
   void next_statement(bool again) override { txn_->next_statement(again); }
   void choose_snapshot(env::Snapshot source) override { txn_->choose_snapshot(source); }

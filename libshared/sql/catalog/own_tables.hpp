@@ -65,6 +65,7 @@ class OwnTables final : public env::KvTxn {
   Result<env::BatchPage> read_batch(const env::BatchRequest& request) override;
   void note_read(env::KeySpan span) override;
   Result<bool> get_together(std::span<env::KeyGroup> groups) override;
+  void read_cells(env::Cells cells) override { shared_.read_cells(cells); }
   void validate_reads(bool on) override { shared_.validate_reads(on); }
   void next_statement(bool again) override { shared_.next_statement(again); }
   void keep(std::span<const Bytes> keys, bool alone) override;

@@ -13,6 +13,7 @@
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/spans.hpp"
 #include "sql/schema/group_layout.hpp"
+#include "sql/schema/rowid_layout.hpp"
 
 namespace ddb::sql {
 
@@ -65,6 +66,7 @@ Result<Table> regrouped_copy(const GroupRequest& request, const GroupRequest::Me
     if (tenant != nullptr && tenant->generated != Generated::no)
       return fail(Code::refused, "the generated column " + table->name + "." + tenant->name + " cannot be a tenant",
                   "name an ordinary column");
+    store_by_key(copy);
     uint64_t first = 0;  // the key index comes first, so that a duplicate key is reported before other violations
     enter_group(copy, {.name = request.name, .tenant = tenant != nullptr ? tenant->id : 0}, first);
     const auto group = tenant != nullptr ? find_group_for(copy, schema) : uint64_t{0};
@@ -204,7 +206,8 @@ class Regrouping {
     for (const auto& [id, rises] : waiting_) {
       const Table& table = settled_.tables.at(id);
       // SC20: the old copy's keys have caught explicit rowids within leased blocks so far.
-      const bool loses_rowid_key = table.prepends_tenant() && table.primary_key.empty();
+      const bool loses_rowid_key =
+          (table.prepends_tenant() && table.primary_key.empty()) || table.second.front().has_key_beside_rowid();
       if (auto done = rises ? backfill(table) : loses_rowid_key ? context_.floors.revoke_all(id) : Result<void>{}; !done)
         return done;
       prepared_[id] = table.version;

@@ -12,6 +12,7 @@
 #include "sql/numbering/given_numbers.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/size_limit_error.hpp"
+#include "sql/parse/statement.hpp"
 #include "sql/row/attempts.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/spans.hpp"
@@ -40,11 +41,10 @@ std::vector<std::pair<uint64_t, uint32_t>> sure_columns_dropped(const Schema& be
   return dropped;
 }
 
-/// What a CREATE INDEX says beside the name, word by word.
-std::vector<std::string_view> definition_of(const ParsedStatement& s) {
-  std::vector<std::string_view> words{s.is(1, "UNIQUE") ? "UNIQUE" : ""};
-  for (size_t on = find_word(s, {0, s.tokens.size()}, "ON"); on < s.tokens.size(); ++on) words.push_back(s.at(on));
-  return words;
+/// Whether two CREATE INDEX say the same beside their names, word by word.
+bool is_same_index(const ParsedStatement& a, const ParsedStatement& b) {
+  const auto rest = [](const ParsedStatement& s) { return s.cut({s.head.name.last, s.tokens.size()}); };
+  return a.is(1, "UNIQUE") == b.is(1, "UNIQUE") && has_same_tokens(rest(a), rest(b));
 }
 
 }  // namespace
@@ -90,13 +90,13 @@ Result<void> SchemaChanger::with_shadow(const Schema& seen, const std::function<
   return (*shadow)->with_connection(use);
 }
 
-Result<void> SchemaChanger::execute(std::string_view ddl, const CompleteDefinition& complete) {
+Result<void> SchemaChanger::execute(std::string_view ddl, const DefinitionFields& fields) {
   const Turn turn{changing_, options_};
   if (const auto key = parse_add_primary_key(ddl)) return add_primary_key(*key);
   if (const auto column = parse_alter_table(ddl)) return alter_table(*column);
   if (const auto index = find_unfinished(ddl)) return build(*index);
   if (const ParsedStatement s = parse_statement(ddl); s.is(0, "REINDEX")) return reindex(s.tokens.size() > 1 ? s.name(s.tokens.size() - 1) : "");
-  const auto done = run(ddl, complete);
+  const auto done = run(ddl, fields);
   if (!done) return std::unexpected(done.error());
   for (const uint64_t table : done->dropped_tables) {
     row_ids_.forget(table);
@@ -163,12 +163,12 @@ SchemaChanger::Place SchemaChanger::queue_after(int attempts) {
 
 // A statement on the shadow.
 
-Result<SchemaChanger::Attempt> SchemaChanger::run(std::string_view ddl, const CompleteDefinition& complete, std::optional<IndexRef> retired) {
+Result<SchemaChanger::Attempt> SchemaChanger::run(std::string_view ddl, const DefinitionFields& fields, std::optional<IndexRef> retired) {
   if (auto held = gateway_.ensure_lease(); !held) return std::unexpected(held.error());
   Place place;
   return with_attempts(change_attempts_max, [&](int attempts) -> Attempted<Attempt> {
     place = queue_after(attempts);
-    auto attempt = try_run(ddl, complete, retired);
+    auto attempt = try_run(ddl, fields, retired);
     if (!attempt) return std::unexpected(attempt.error());
     if (*attempt) return std::move(**attempt);
     return schema_keeps_changing();
@@ -176,14 +176,14 @@ Result<SchemaChanger::Attempt> SchemaChanger::run(std::string_view ddl, const Co
 }
 
 /// nullopt: it has to be tried again.
-Result<std::optional<SchemaChanger::Attempt>> SchemaChanger::try_run(std::string_view ddl, const CompleteDefinition& complete, std::optional<IndexRef> retired) {
+Result<std::optional<SchemaChanger::Attempt>> SchemaChanger::try_run(std::string_view ddl, const DefinitionFields& fields, std::optional<IndexRef> retired) {
   auto before = drafts_.settled();
   if (!before) return std::unexpected(before.error());
   if (retired) {
     const Index* const index = find(before->schema, *retired);
     if (index == nullptr || index->state != IndexState::delete_only) return std::optional{Attempt{}};
   }
-  auto attempt = run_on_shadow(ddl, complete, std::move(*before));
+  auto attempt = run_on_shadow(ddl, fields, std::move(*before));
   if (!attempt || !*attempt) return attempt;
   const auto doubted = doubt_dropped((*attempt)->before.schema, (*attempt)->after);
   if (!doubted) return std::unexpected(doubted.error());
@@ -198,14 +198,14 @@ Result<std::optional<SchemaChanger::Attempt>> SchemaChanger::try_run(std::string
 }
 
 /// Publishes what the statement does, unless indexes must be retired first. nullopt: another change came in between.
-Result<std::optional<SchemaChanger::Attempt>> SchemaChanger::run_on_shadow(std::string_view ddl, const CompleteDefinition& complete, StoredSchema before) {
+Result<std::optional<SchemaChanger::Attempt>> SchemaChanger::run_on_shadow(std::string_view ddl, const DefinitionFields& fields, StoredSchema before) {
   const Turn turn{shadow_busy_, options_};
-  auto attempt = try_on_shadow(ddl, std::move(before));
+  auto attempt = try_on_shadow(ddl, fields.identities != nullptr ? *fields.identities : StatedIdentities{}, std::move(before));
   if (!attempt) return std::unexpected(attempt.error());
   if (!attempt->changes()) return std::optional{std::move(*attempt)};
   auto free = none_is_moving(attempt->before.schema, attempt->after);
   if (free) free = leaves_migration_alone(attempt->before.schema, attempt->after);
-  if (free && complete) free = complete(attempt->before.schema, attempt->after);
+  if (free && fields.complete) free = fields.complete(attempt->before.schema, attempt->after);
   if (!free) {
     if (auto done = shadow_->undo(); !done) return std::unexpected(done.error());
     return std::unexpected(free.error());
@@ -229,11 +229,12 @@ Result<std::optional<SchemaChanger::Attempt>> SchemaChanger::run_on_shadow(std::
 }
 
 /// With SQLite's eyes opened to what tables hold.
-Result<SchemaChanger::Attempt> SchemaChanger::try_on_shadow(std::string_view ddl, StoredSchema before) {
+Result<SchemaChanger::Attempt> SchemaChanger::try_on_shadow(std::string_view ddl, const StatedIdentities& stated, StoredSchema before) {
   auto shadow = shadow_at(before.schema);
   if (!shadow) return std::unexpected(shadow.error());
-  auto after = (*shadow)->execute(ddl);
+  auto after = (*shadow)->execute(ddl, {}, stated);
   if (!after) return std::unexpected(after.error());
+  if (gateway_.lay_out_new_tables(before.schema, *after)) (*shadow)->adopt(*after);
   Attempt attempt{.before = std::move(before), .after = std::move(*after), .new_indexes = {}, .dropped_indexes = {},
                   .dropped_tables = {}, .grown_tables = {}};
   compare(attempt);
@@ -248,7 +249,7 @@ Result<SchemaChanger::Attempt> SchemaChanger::try_on_shadow(std::string_view ddl
   }
   if (!samples.empty()) {
     if (auto done = (*shadow)->undo(); !done) return std::unexpected(done.error());
-    after = (*shadow)->execute(ddl, samples);
+    after = (*shadow)->execute(ddl, samples, stated);
     if (!after) return std::unexpected(after.error());
     attempt.after = std::move(*after);
   }
@@ -385,7 +386,7 @@ std::optional<SchemaChanger::IndexRef> SchemaChanger::find_unfinished(std::strin
   const auto index = std::ranges::find_if(table->indexes, [&](const Index& one) { return same_name(one.name, s.head.object.back()); });
   const bool unfinished = index != table->indexes.end() && index->state != IndexState::public_;  // the primary key's is not listed
   if (!unfinished) return std::nullopt;
-  const bool says_the_same = find_word(s, {0, s.tokens.size()}, "EXISTS") < s.tokens.size() || definition_of(s) == definition_of(parse_statement(index->sql));
+  const bool says_the_same = s.head.is_conditional || is_same_index(s, parse_statement(index->sql));
   return says_the_same ? std::optional{IndexRef{table->id, index->id}} : std::nullopt;
 }
 

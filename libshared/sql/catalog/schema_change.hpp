@@ -68,7 +68,7 @@ class SchemaChanger {
       : kv_{kv}, gateway_{gateway}, drafts_{drafts}, row_ids_{row_ids}, statistics_{statistics}, options_{options} {}
 
   /// As Catalog::execute and Catalog::with_shadow.
-  Result<void> execute(std::string_view ddl, const CompleteDefinition& complete = {});
+  Result<void> execute(std::string_view ddl, const DefinitionFields& fields = {});
   Result<void> with_shadow(const Schema& seen, const std::function<Result<void>(sqlite3*)>& use);
   Result<void> change_access(const std::function<Result<void>(const Schema& now, Access& access)>& edit);
   /// Publishes what `edit` makes of the tables, unless it returns false, and waits for all gateways. `after` has the next version, and
@@ -114,10 +114,10 @@ class SchemaChanger {
   Place queue_after(int attempts);
 
   /// `retired`: the statement does nothing unless this index is delete_only.
-  Result<Attempt> run(std::string_view ddl, const CompleteDefinition& complete, std::optional<IndexRef> retired = {});
-  Result<std::optional<Attempt>> try_run(std::string_view ddl, const CompleteDefinition& complete, std::optional<IndexRef> retired);
-  Result<std::optional<Attempt>> run_on_shadow(std::string_view ddl, const CompleteDefinition& complete, StoredSchema before);
-  Result<Attempt> try_on_shadow(std::string_view ddl, StoredSchema before);
+  Result<Attempt> run(std::string_view ddl, const DefinitionFields& fields, std::optional<IndexRef> retired = {});
+  Result<std::optional<Attempt>> try_run(std::string_view ddl, const DefinitionFields& fields, std::optional<IndexRef> retired);
+  Result<std::optional<Attempt>> run_on_shadow(std::string_view ddl, const DefinitionFields& fields, StoredSchema before);
+  Result<Attempt> try_on_shadow(std::string_view ddl, const StatedIdentities& stated, StoredSchema before);
   Result<ShadowCatalog*> shadow_at(const Schema& base);
   static void compare(Attempt& attempt);
   static std::vector<IndexRef> still_used(const Attempt& attempt);

@@ -44,9 +44,12 @@ bool has_tokens(const Table& table) {
 /// In an index, a generated column or a CHECK. A DEFAULT is only evaluated by the session that inserts.
 bool stores_hash(const Table& table) {
   const TableDescriptor& declared = descriptor_of(table);
-  return std::ranges::any_of(declared.columns, calls_hash, &TableDescriptor::Column::generation) ||
-         std::ranges::any_of(declared.checks, calls_hash, &TableDescriptor::Check::expression) ||
-         std::ranges::any_of(table.indexes, [](const Index& index) { return index.has_expressions() && calls_hash(index.sql); });
+  const auto has_one = [&](const std::string& sql) {
+    return calls_hash(declared.uses) && calls_hash(ExpressionUses::decode(parse_statement(sql), 0));
+  };
+  return std::ranges::any_of(declared.columns, has_one, &TableDescriptor::Column::generation) ||
+         std::ranges::any_of(declared.checks, has_one, &TableDescriptor::Check::expression) ||
+         std::ranges::any_of(table.indexes, [](const Index& index) { return calls_hash(descriptor_of(index).uses); });
 }
 
 bool opens_level_7(const OpenMigration& open) {
@@ -101,7 +104,7 @@ bool takes_level_12(const Table& table) {
 bool has_twin_of_other_schema(const auto& objects) {
   return std::ranges::any_of(objects, [](const auto& entry) {
     const ObjectIdentity& identity = entry.second.identity;
-    return identity.schema == "public" && !implied_schema(identity.name).empty() && is_twin(entry.second.name);
+    return identity.schema == "public" && identity.name.contains('.') && is_twin(entry.second.name);
   });
 }
 
@@ -137,7 +140,10 @@ bool computes_at_level_14(const ExpressionUses& uses) {
 
 bool any_computes_at_level_14(const auto& tables, const auto& views, const auto& triggers) {
   const auto computes = [](const auto& object) { return computes_at_level_14(descriptor_of(object).uses); };
-  const auto has_such = [](const Table& table) { return any_expressions(table, computes_at_level_14); };
+  const auto has_such = [](const Table& table) {
+    return any_expressions(table, computes_at_level_14) || table.has_key_beside_rowid() ||
+           std::ranges::any_of(table.second, &Table::has_key_beside_rowid);
+  };
   return std::ranges::any_of(tables, has_such) || std::ranges::any_of(views, computes) || std::ranges::any_of(triggers, computes);
 }
 

@@ -21,6 +21,8 @@ using proto::SchemaLevel;
 constexpr uint32_t known_level = 14;
 /// No schema takes it, but a transaction with rows that changes rights: whoever knows less and settles its outcome (SC4) would lose these.
 constexpr uint32_t level_of_drafted_rights = 5;
+/// The same for DraftRecord::defaults. Beside an earlier program, the gateway of the transaction stores them again.
+constexpr uint32_t level_of_drafted_settings = 14;
 
 /// What this schema takes.
 ///   1  a migration is open: its two sides, and what one asks of those who write the other
@@ -41,6 +43,7 @@ constexpr uint32_t level_of_drafted_rights = 5;
 ///  13  a column has a collation of an application, or a key the order of a type: an earlier program would compare its bytes.
 ///      Or Access::needs_scopes(): an earlier program would ignore a REVOKE or security_invoker, and lose it
 ///  14  roles and rights have a key each (stored_access.hpp). That depends on the stored form, so SchemaStore adds it.
+///      Or a table has its primary key beside its rowid (schema/rowid_layout.hpp): an earlier ALTER TABLE would lose its rows.
 ///      Or the database has a size limit, or Access::restricts_owners(): an earlier program would ignore it, and lose it
 ///      Or a schema leaves names in public, or a name implies another kind (old_definitions.hpp): an earlier program would infer wrongly
 ///      Or a definition uses a function, a built-in routine or an order of arrays that 0.4.0 lacks: as in 6

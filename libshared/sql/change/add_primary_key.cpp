@@ -7,6 +7,7 @@
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema/shadow_reader.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -24,10 +25,7 @@ std::string with_key(const Table& table, const AddPrimaryKey& key) {
   Edits edits{table.sql};
   const auto integer = key.columns.size() == 1 ? integer_type(create, key.columns.front()) : std::nullopt;
   if (integer) edits.replace(integer->offset, integer->end(), "INT");
-  size_t open = 0;
-  while (!create.symbol(open, "(")) ++open;
-  const size_t close = skip_parentheses(create, open, create.tokens.size()) - 1;
-  edits.insert(create.tokens[close].offset, ", " + key.constraint);
+  edits.insert(create.tokens[element_list(create).last].offset, ", " + key.constraint);
   return edits.apply();
 }
 
@@ -44,10 +42,7 @@ std::optional<AddPrimaryKey> parse_add_primary_key(std::string_view ddl) {
   const size_t constraint = at;
   if (s.is(at, "CONSTRAINT")) at += 2;
   if (!s.is(at, "PRIMARY") || !s.is(at + 1, "KEY") || !s.symbol(at + 2, "(")) return std::nullopt;
-  const size_t close = skip_parentheses(s, at + 2, s.tokens.size());
-  for (size_t i = at + 3; i < close; ++i) {
-    if ((s.symbol(i - 1, "(") || s.symbol(i - 1, ",")) && s.is_name(i)) key.columns.push_back(s.name(i));
-  }
+  key.columns = TableDescriptor::decode(s, {at, s.tokens.size()}).primary_key().columns;
   key.constraint = s.cut({constraint, s.tokens.size()});
   return key;
 }

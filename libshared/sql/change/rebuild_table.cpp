@@ -7,7 +7,9 @@
 #include "sql/parse/declared_columns.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/in_doubt_schema.hpp"
 #include "sql/schema/shadow_catalog.hpp"
@@ -21,10 +23,7 @@ namespace {
 using Names = std::set<std::string>;
 
 bool speaks_of(std::string_view sql, const Names& names) {
-  const ParsedStatement s = parse_statement(sql);
-  for (size_t i = 0; i < s.tokens.size(); ++i)
-    if (s.is_name(i) && names.contains(to_lower(s.name(i)))) return true;
-  return false;
+  return may_use_relation(parse_statement(sql), [&](const std::string& name) { return names.contains(to_lower(name)); });
 }
 
 /// Views and triggers would be in SQLite's way while the table is not there.
@@ -64,9 +63,8 @@ std::string free_name(const Table& table, const Schema& schema) {
 
 /// The table's definition under another name, with `edits` of it.
 std::string renamed(const ParsedStatement& create, Edits edits, const std::string& name) {
-  size_t open = 0;
-  while (!create.symbol(open, "(")) ++open;
-  edits.replace(create.tokens[open - 1].offset, create.tokens[open - 1].end(), quote_name(name));
+  const Token& old = create.tokens[create.head.name.last - 1];
+  edits.replace(old.offset, old.end(), quote_name(name));
   return edits.apply();
 }
 
@@ -81,7 +79,9 @@ std::string copying(const Table& table, const std::string& to, const ConvertedCo
     names += (names.empty() ? "" : ", ") + name;
     values += (values.empty() ? "" : ", ") + from;
   };
-  const std::string rowid = table.primary_key.empty() ? rowid_name(table) : "";
+  const bool may_become_rowid = table.primary_key.size() == 1 && changed.contains(table.primary_key.front().column);
+  const std::string rowid =
+      table.primary_key.empty() || (table.has_key_beside_rowid() && !may_become_rowid) ? rowid_name(table) : "";
   if (!rowid.empty()) add(rowid, rowid);
   for (const Column& one : table.columns) {
     if (one.generated == Generated::no)
@@ -90,28 +90,19 @@ std::string copying(const Table& table, const std::string& to, const ConvertedCo
   return "INSERT INTO main." + quote_name(to) + " (" + names + ") SELECT " + values + " FROM main." + quote_name(table.name);
 }
 
-/// ADD [COLUMN] and what SQLite does not add to a table with rows; empty: another statement.
-TokenSpan added_column(const ParsedStatement& s, const Table& table) {
-  size_t at = s.is(2, "main") && s.symbol(3, ".") ? 5 : 3;
-  if (!s.is(0, "ALTER") || !s.is(1, "TABLE") || !s.is(at++, "ADD")) return {};
-  if (s.is(at, "COLUMN")) ++at;
-  const TokenSpan column{at, s.tokens.size()};
-  if (s.is(at, "CONSTRAINT") || s.is(at, "PRIMARY") || s.is(at, "FOREIGN") || s.is(at, "CHECK") || s.is(at, "UNIQUE")) return {};
-  const bool stored =
-      find_word(s, column, "STORED") < column.last && find_word(s, column, "AS") < column.last;  // worked out for each row
-  if (stored || find_word(s, column, "PRIMARY") < column.last) return column;
+/// Whether SQLite does not add this column to a table with rows.
+bool needs_new_rows(const ParsedStatement& s, const TableDescriptor& added, const Table& table) {
+  const TableDescriptor::Column& column = added.columns.front();
+  if (column.is_stored || added.primary_key().primary) return true;
   // With a new CHECK SQLite tests all of the table's, on a connection that cannot call routines.
-  const bool calls = !descriptor_of(table).uses.routines.empty() || !ExpressionUses::decode(s, at).routines.empty();
-  if (calls && find_word(s, column, "CHECK") < column.last) return column;
-  const size_t value = find_word(s, column, "DEFAULT") + 1;
-  const bool moment = s.is(value, "CURRENT_TIMESTAMP") || s.is(value, "CURRENT_DATE") || s.is(value, "CURRENT_TIME");
-  size_t first = value;  // SQLite adds only a literal, which may have a sign and parentheses
-  while (s.symbol(first, "(") || s.symbol(first, "-") || s.symbol(first, "+")) ++first;
-  bool computes =
-      first > value && (s.is(first, "CURRENT_TIMESTAMP") || s.is(first, "CURRENT_DATE") || s.is(first, "CURRENT_TIME"));
-  const size_t end = s.symbol(value, "(") ? skip_parentheses(s, value, column.last) : 0;
-  for (size_t i = first + 1; i < end; ++i) computes = computes || !s.symbol(i, ")");
-  return moment || computes ? column : TokenSpan{};
+  if (!added.checks.empty() && !(descriptor_of(table).uses.routines.empty() && added.uses.routines.empty())) return true;
+  const ParsedStatement value = parse_statement(s.cut(column.default_value));
+  // SQLite adds only a literal, which may have a sign and parentheses.
+  return value.tree().may_have(value.all(), [&](const SyntaxNode& node) {
+    if (node.is(NodeKind::unary)) return !value.is_any(node.token, {"-", "+"});
+    if (!node.is(NodeKind::literal) && !node.is(NodeKind::column)) return !node.is(NodeKind::parentheses);
+    return value.is_any(node.token, {"CURRENT_TIMESTAMP", "CURRENT_DATE", "CURRENT_TIME"});
+  });
 }
 
 /// What becomes of the table's definition.
@@ -142,23 +133,23 @@ Result<bool> change_column(const ParsedStatement& s, TokenSpan part, const Parse
       !fits)
     return std::unexpected(fits.error());
   if (converts) return replace_type(create, column->name, wanted->text, out.edits), true;
-  const TokenSpan definition = column_definition(create, column->name);
-  const size_t open = find_word(create, definition, "AS") + 1, end = skip_parentheses(create, open, definition.last);
-  out.edits.replace(create.tokens[open].offset, create.tokens[end - 1].end(), std::string{s.cut({name + 4, part.last})});
+  const TokenSpan value = descriptor_of(table).column(column->name).generation_tokens;
+  out.edits.replace(create.tokens[value.first - 1].offset, create.tokens[value.last].end(),
+                    std::string{s.cut({name + 4, part.last})});
   return true;
 }
 
 Result<std::optional<RebuildChange>> change_of(const ParsedStatement& s, const ParsedStatement& create, const Table& table) {
   RebuildChange out{.edits = Edits{create.text}};
-  if (const TokenSpan added = added_column(s, table); !added.empty()) {
-    if (find_word(s, added, "PRIMARY") < added.last && !table.primary_key.empty())
-      return std::nullopt;  // SQLite says what is wrong
+  if (const auto added = TableDescriptor::decode(s, s.head.added); !added.columns.empty() && needs_new_rows(s, added, table)) {
+    if (added.primary_key().primary && !table.primary_key.empty()) return std::nullopt;  // SQLite says what is wrong
     const TokenSpan last = column_definition(create, table.columns.back().name);
-    out.edits.insert(create.tokens[last.last - 1].end(), ", " + std::string{s.cut(added)});
+    out.edits.insert(create.tokens[last.last - 1].end(), ", " + std::string{s.cut(s.head.added)});
     out.new_values = true;
     return out;
   }
-  for (const TokenSpan part : split_row(s, {s.symbol(3, ".") ? size_t{5} : size_t{3}, s.tokens.size()})) {
+  const TokenSpan actions{s.head.name.last, s.tokens.size()};
+  for (const TokenSpan part : split_row(s, actions)) {
     const auto changed = part.empty() ? false : change_column(s, part, create, table, out);
     if (!changed) return std::unexpected(changed.error());
     if (!*changed && out.new_values)

@@ -43,8 +43,9 @@ Result<void> put_restatement(const Restatement& one, Schema& schema, std::set<ui
     const auto has_name = [&](const auto& other) { return other.first != one.id && same_name(other.second.name, name); };
     if (std::ranges::any_of(schema.triggers, has_name))
       return fail(SqlState::duplicate_table, "trigger " + name + " already exists");
-    const size_t on = find_word(s, {0, s.tokens.size()}, "ON");
-    trigger->second = {one.id, name, s.name(on + (s.symbol(on + 2, ".") ? 3 : 1)), one.sql, oldest_sqlite_for(one.sql)};
+    const ObjectIdentity was = trigger->second.identity;
+    trigger->second = {one.id, name, s.own_name(s.head.on_table), one.sql, oldest_sqlite_for(one.sql)};
+    if (was.kind != ObjectKind::policy) trigger->second.identity = {was.kind, "", was.name};  // a policy's text has its name
     return {};
   }
   const auto has_it = [&](const auto& table) { return table.first == one.id || table.second.index(one.id) != nullptr; };
@@ -87,13 +88,13 @@ Result<void> check_restated_trigger(const Trigger& trigger, const Schema& schema
 
 }  // namespace
 
-Result<Schema> restated_schema(const Schema& schema, std::span<const Restatement> restatements) {
+Result<Schema> restated_schema(const Schema& schema, std::span<const Restatement> restatements, const StatedIdentities& stated) {
   Schema after = schema;
   ++after.version;
   std::set<uint64_t> tables;
   for (const Restatement& one : restatements)
     if (auto put = put_restatement(one, after, tables); !put) return std::unexpected(put.error());
-  identify_objects(after, schema.namespaces);
+  identify_objects(after, schema.namespaces, stated);
   for (const uint64_t id : tables) {
     auto table = described_again(after.tables.at(id), schema);
     if (!table) return std::unexpected(table.error());

@@ -3,16 +3,14 @@
 #include <sqlite3.h>
 
 #include "sql/condition/index_expressions.hpp"
+#include "sql/parse/node_search.hpp"
 #include "sql/parse/syntax_tree.hpp"
 
 namespace ddb::sql {
 
 MisleadingForms MisleadingForms::of(const ParsedStatement& s, const Schema& schema, const IsTemporary& is_temporary) {
-  const auto is_outer = [](const SyntaxNode& node) { return node.keeps_left || node.keeps_right; };
-  const auto is_cast = [](const SyntaxNode& node) { return node.is(NodeKind::cast); };
-  // The keywords spare most statements their tree.
-  return {.outer_joins = s.contains(s.all(), "JOIN") && s.tree().may_have(s.all(), is_outer),
-          .casts = s.contains(s.all(), "CAST") && s.tree().may_have(s.all(), is_cast),
+  return {.outer_joins = may_have_outer_join(s),
+          .casts = may_have(s, s.all(), NodeKind::cast),
           .unsafe = unsafe_optimizations(s, schema, is_temporary)};
 }
 

@@ -6,6 +6,7 @@
 // The new one says the same again. It is there to be seen by xBestIndex, and hardly ever computed. optimize/rule_expressions.cpp adds it.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -29,12 +30,8 @@ constexpr uint32_t expression_id(size_t n) { return UINT32_MAX - 2 - static_cast
 /// Above all ids that columns have.
 constexpr bool is_expression_id(uint32_t id) { return id > UINT32_MAX / 2 && id <= expression_id(0); }
 
-struct ExpressionMatch {
-  size_t end = 0;         // behind the expression's last token; 0: it is another one
-  std::string qualifier;  // of its columns: t. or nothing
-};
-/// Whether the expression stands at token `at`, word by word, but for the table's name before its columns.
-ExpressionMatch match_expression(const ParsedStatement& s, size_t at, const ParsedStatement& expression, const Table& table);
+/// If the span is the expression word by word, but for the table's name before its columns, returns that qualifier: "t". or nothing.
+std::optional<std::string> match_expression(const ParsedStatement& s, TokenSpan span, const ParsedStatement& expression, const Table& table);
 /// Tables with such hidden columns that the query names, and that always give a row.
 std::vector<const Table*> tables_with_expressions(const ParsedStatement& s, const Schema& schema);
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/parse/table_query.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
@@ -69,11 +70,10 @@ bool says(sqlite3_index_info* info, int constraint, ConstraintOp op, const Parti
 bool hangs_on_generated(const Table& table, const Index& index) {
   const auto names_one = [&](const std::string& expression) {
     const ParsedStatement s = parse_statement(expression);
-    for (size_t i = 0; i < s.tokens.size(); ++i) {
-      const Column* column = s.is_name(i) ? table.find_column(s.name(i)) : nullptr;
-      if (column != nullptr && column->generated == Generated::virtual_) return true;
-    }
-    return false;
+    return s.tree().may_have(s.all(), [&](const SyntaxNode& node) {
+      const Column* column = node.is(NodeKind::column) ? table.find_column(s.name(node.token)) : nullptr;
+      return column != nullptr && column->generated == Generated::virtual_;
+    });
   };
   return names_one(index.where) || std::ranges::any_of(index.columns, [&](const KeyColumn& part) {
            const Column* column = table.column(part.column);

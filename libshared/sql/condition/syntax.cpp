@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/parse/node_search.hpp"
+
 namespace ddb::sql {
 
 std::optional<Comparison> Comparison::mirrored() const {
@@ -13,21 +15,12 @@ std::optional<Comparison> Comparison::mirrored() const {
   return Comparison{op, right, left};
 }
 
-Syntax::Syntax(ParsedStatement parsed) : ParsedStatement{std::move(parsed)}, ends_(tokens.size()) {
-  std::vector<size_t> open;
-  for (size_t i = 0; i < tokens.size(); ++i) {
-    ends_[i] = i + 1;
-    if (symbol(i, "(")) open.push_back(i);
-    else if (symbol(i, ")") && !open.empty()) ends_[open.back()] = i + 1, open.pop_back();
-  }
-  for (const SyntaxNode& node : tree_.nodes())
-    if (node.is(NodeKind::cases)) ends_[node.span.first] = node.span.last;
-}
+Syntax::Syntax(ParsedStatement parsed) : ParsedStatement{std::move(parsed)} {}
 
-size_t Syntax::find(TokenSpan span, std::initializer_list<std::string_view> words) const {
-  size_t i = span.first;
-  while (i < span.last && (!is_any(i, words) || symbol(i - 1, "."))) i = skip(i);
-  return std::min(i, span.last);
+size_t Syntax::skip(size_t token) const {
+  if (symbol(token, "(")) return skip_parentheses(*this, token, tokens.size());
+  const SyntaxNode* const node = tree_.at(token);
+  return node != nullptr && node->is(NodeKind::cases) && node->span.first == token ? node->span.last : token + 1;
 }
 
 bool Syntax::begins_query(size_t token) const {
@@ -42,9 +35,7 @@ TokenSpan Syntax::unwrap(TokenSpan span) const {
 }
 
 std::vector<TokenSpan> Syntax::list(TokenSpan span) const {
-  std::vector<TokenSpan> items;
-  for (; !span.empty(); span.first = items.back().last + 1) items.push_back({span.first, find(span, {","})});
-  return items;
+  return span.empty() ? std::vector<TokenSpan>{} : split_row(*this, span);
 }
 
 std::vector<TokenSpan> Syntax::operands(TokenSpan span, NodeKind connective) const {
@@ -98,9 +89,8 @@ bool Syntax::is_reference(TokenSpan span) const {
 
 std::vector<TokenSpan> Syntax::references(TokenSpan span) const {
   std::vector<TokenSpan> found;
-  for (size_t i = span.first; i < span.last; ++i)
-    if (const SyntaxNode* const node = tree_.at(i); node != nullptr && is_reference({i, node->span.last}))
-      found.push_back(node->span);
+  for (const SyntaxNode* const node : nodes_within(*this, span))
+    if (node->children.empty() && is_reference(node->span)) found.push_back(node->span);
   return found;
 }
 

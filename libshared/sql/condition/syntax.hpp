@@ -28,9 +28,7 @@ class Syntax : public ParsedStatement {
   explicit Syntax(ParsedStatement parsed);
 
   /// Behind a token, or behind the parentheses or the CASE that it opens.
-  size_t skip(size_t token) const { return token < ends_.size() ? ends_[token] : token + 1; }
-  /// The first of these outside parentheses and CASE; span.last: none.
-  size_t find(TokenSpan span, std::initializer_list<std::string_view> words) const;
+  size_t skip(size_t token) const;
   bool begins_query(size_t token) const;
 
   /// Without the parentheses around it, unless they hold a query or a row value.
@@ -56,7 +54,6 @@ class Syntax : public ParsedStatement {
   std::vector<TokenSpan> operands(TokenSpan span, NodeKind connective) const;
 
   const SyntaxTree& tree_{tree()};
-  std::vector<size_t> ends_;  // what skip() returns
 };
 
 }  // namespace ddb::sql

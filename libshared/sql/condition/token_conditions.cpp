@@ -39,8 +39,8 @@ std::optional<IndexedText> as_indexed(const ParsedStatement& s, TokenSpan value,
     const bool case_counts = indexed.tokens != Tokens::trigrams && (text->changes_case || indexed.text->changes_case);
     return text->spelling == indexed.text->spelling && !case_counts ? text : std::nullopt;
   }
-  const ExpressionMatch same = match_expression(s, value.first, indexed.expression, indexed.table);
-  return same.end == value.last ? std::optional{IndexedText{.spelling = {}, .qualifier = same.qualifier}} : std::nullopt;
+  const auto qualifier = match_expression(s, value, indexed.expression, indexed.table);
+  return qualifier ? std::optional{IndexedText{.spelling = {}, .qualifier = *qualifier}} : std::nullopt;
 }
 
 /// A function of two arguments that an index of some kind can help with.
@@ -81,9 +81,9 @@ std::optional<FoundCondition> condition_at(const ParsedStatement& s, const Synta
   if (indexed.tokens != Tokens::trigrams || !node.is(NodeKind::binary) || node.is_negated() ||
       !s.is_any(node.token, {"LIKE", "GLOB"}))
     return std::nullopt;
-  const ExpressionMatch value = match_expression(s, node.span.first, indexed.expression, indexed.table);
-  if (value.end != node.token) return std::nullopt;
-  return FoundCondition{s.is(node.token, "LIKE") ? TokenCondition::like : TokenCondition::glob, node[1].span, value.qualifier};
+  const auto qualifier = match_expression(s, node[0].span, indexed.expression, indexed.table);
+  if (!qualifier) return std::nullopt;
+  return FoundCondition{s.is(node.token, "LIKE") ? TokenCondition::like : TokenCondition::glob, node[1].span, *qualifier};
 }
 
 /// For upper(E) LIKE Q. These capitals are also those of letters that the index does not fold to them: the dotless i, and U+1C80 to U+1C87.
@@ -104,8 +104,7 @@ bool is_repeatable(const ParsedStatement& s, TokenSpan pattern) {
 /// SQLite 3.40 lets a "$narrow" in the ON of an outer join filter the side that the join preserves, too.
 bool may_filter_preserved_side(const ParsedStatement& s, const SyntaxNode& clause, const FoundCondition& found) {
   const SyntaxNode* const join = clause.is(NodeKind::on) ? join_of(*clause.parent) : nullptr;
-  if (join == nullptr || !s.contains(join->span, "LEFT"))
-    return false;  // tables_with_expressions() has none beside RIGHT or FULL
+  if (join == nullptr || !join->keeps_left) return false;  // tables_with_expressions() has none beside RIGHT or FULL
   const size_t label = label_of(*clause.parent);
   return !s.is_name(label) || !same_name(found.qualifier, quote_name(s.name(label)) + ".");
 }

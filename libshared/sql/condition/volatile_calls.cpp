@@ -9,6 +9,7 @@
 
 #include "base/cause.hpp"
 #include "sql/parse/function_traits.hpp"
+#include "sql/parse/node_search.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::sql {
@@ -45,8 +46,8 @@ bool fails_with(sqlite3* db, const std::string& sql, Cause cause) {
 /// The tables that the span names have such a column, and it is TEXT in all of them.
 bool is_text_column(const Syntax& s, TokenSpan span, const Schema& schema, std::string_view name) {
   bool found = false;
-  for (size_t i = span.first; i < span.last; ++i) {
-    const Table* const table = s.is_name(i) ? schema.find_table(s.name(i)) : nullptr;
+  for (const size_t relation : relations_within(s, span)) {
+    const Table* const table = schema.find_table(s.name(relation));
     const Column* const column = table != nullptr ? table->find_column(name) : nullptr;
     if (column != nullptr && column->affinity != Affinity::text) return false;
     found |= column != nullptr;
@@ -100,17 +101,12 @@ bool VolatileCalls::is_call(size_t token) {
   return known->second = fails_with(db_, fmt::format("SELECT {}({})", s_.at(token), nulls), Cause::no_such_function);
 }
 
-/// It may name a view or a common table that is read there.
-bool VolatileCalls::is_source(size_t token) const { return s_.is_name(token) && !s_.symbol(token + 1, "."); }
-
 bool VolatileCalls::names(TokenSpan span, std::string_view source) const {
-  for (size_t i = span.first; i < span.last; ++i)
-    if (is_source(i) && same_name(s_.name(i), source)) return true;
-  return false;
+  return std::ranges::any_of(relations_within(s_, span), [&](size_t relation) { return same_name(s_.name(relation), source); });
 }
 
 VolatileCalls* VolatileCalls::view_at(size_t token) {
-  const View* const view = !schema_.views.empty() && is_source(token) ? schema_.find_view(s_.name(token)) : nullptr;
+  const View* const view = schema_.find_view(s_.name(token));
   if (view == nullptr) return nullptr;
   auto& read = (*views_)[view];
   if (!read) read = std::make_unique<ReadView>(*this, *view);
@@ -121,9 +117,10 @@ bool VolatileCalls::in(TokenSpan span) {
   // Each body is visited once. While that lasts it counts as stable, which ends a recursion.
   if (const auto known = bodies_.find({span.first, span.last}); known != bodies_.end()) return known->second;
   bool& found = bodies_[{span.first, span.last}];
-  for (size_t i = span.first; i < span.last; ++i) {
-    if (is_call(i)) return found = true;
-    VolatileCalls* const view = view_at(i);
+  for (const size_t call : calls_within(s_, span))
+    if (is_call(call)) return found = true;
+  for (const size_t relation : relations_within(s_, span)) {
+    VolatileCalls* const view = view_at(relation);
     if (view != nullptr && view->in({0, view->s_.tokens.size()})) return found = true;
   }
   return found = in_common_table(span);
@@ -171,8 +168,8 @@ VolatileCalls::Operand VolatileCalls::result_named(std::string_view name) {
   Operand found = Operand::stable;
   for (const Named& result : results_)
     if (same_name(result.name, name)) found = std::max(found, operand(*s_.tree().expression(result.span)));
-  for (size_t i = 0; i < s_.tokens.size(); ++i)
-    if (VolatileCalls* const view = view_at(i)) found = std::max(found, view->result_named(name));
+  for (const size_t relation : relations_within(s_, s_.all()))
+    if (VolatileCalls* const view = view_at(relation)) found = std::max(found, view->result_named(name));
   return known->second = found;
 }
 
@@ -183,18 +180,11 @@ VolatileCalls::Operand VolatileCalls::operand(const SyntaxNode& value) {
 
 /// A second evaluation for the same row may give another value.
 bool VolatileCalls::varies(TokenSpan span) {
-  const Syntax& s = syntax();
-  for (size_t i = span.first; i < span.last; ++i) {
-    if (s.symbol(i, "(") && s.begins_query(i + 1)) {
-      const TokenSpan query{i, s.skip(i)};
-      if (in(query) && is_correlated(query)) return true;  // SQLite runs the others once
-      i = query.last - 1;
-      continue;
-    }
-    const bool is_column = s.tree().at(i)->is(NodeKind::column) && s.tree().at(i)->token == i;
-    if (is_call(i) || (is_column && result_named(s.name(i)) != Operand::stable)) return true;
-  }
-  return false;
+  return std::ranges::any_of(nodes_outside_subqueries(s_, span), [&](const SyntaxNode* node) {
+    if (node->is(NodeKind::subquery)) return in(node->span) && is_correlated(node->span);  // SQLite runs the others once
+    if (node->is(NodeKind::column)) return result_named(s_.name(node->token)) != Operand::stable;
+    return (node->is(NodeKind::call) || node->is(NodeKind::binary)) && is_call(node->token);
+  });
 }
 
 /// Or it may be. SQLite tells, by what it misses when the query stands alone.
@@ -202,10 +192,11 @@ bool VolatileCalls::is_correlated(TokenSpan query) {
   const Syntax& s = syntax();
   std::string text;
   const auto add = [&](TokenSpan span) {
-    for (size_t i = span.first; i < span.last; ++i) {
-      const bool may_be_text = s.at(i).starts_with('"') && !s.at(i).contains('`');  // as "name" is if no column has it
-      text += may_be_text ? fmt::format("`{}` ", s.name(i)) : fmt::format("{} ", s.at(i));
-    }
+    Edits edits{s.text};
+    for (const SyntaxNode* const node : nodes_within(s, span))  // "name" is a text if no column has it
+      if (const size_t i = node->token; node->is(NodeKind::column) && s.at(i).starts_with('"') && !s.at(i).contains('`'))
+        edits.replace(s.tokens[i].offset, s.tokens[i].end(), fmt::format(" `{}` ", s.name(i)));
+    if (!span.empty()) text += edits.apply(s.tokens[span.first].offset, s.tokens[span.last - 1].end());
   };
   add(s.tree().root()->span_of(NodeKind::with));
   text += "SELECT EXISTS ";
@@ -278,7 +269,7 @@ void VolatileCalls::mark_terms(const SyntaxNode& condition, Edits& edits) {
 }
 
 void VolatileCalls::mark_comparisons(Edits& edits) {
-  if ((!s_.contains(s_.all(), "WHERE") && !s_.contains(s_.all(), "ON")) || !in(s_.all())) return;
+  if ((!may_have(s_, s_.all(), NodeKind::where) && !may_have(s_, s_.all(), NodeKind::on)) || !in(s_.all())) return;
   for (const SyntaxNode& node : s_.tree().nodes())
     if (node.is(NodeKind::where) || node.is(NodeKind::on)) mark_terms(node[0], edits);
 }

@@ -51,7 +51,6 @@ class VolatileCalls {
 
   const Syntax& syntax();
   bool is_call(size_t token);
-  bool is_source(size_t token) const;
   bool names(TokenSpan span, std::string_view source) const;
   VolatileCalls* view_at(size_t token);
   bool in_common_table(TokenSpan span);

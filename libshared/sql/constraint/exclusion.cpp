@@ -4,6 +4,7 @@
 
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::sql {
@@ -39,14 +40,18 @@ Result<bool> append_first(sqlite3* db, const std::string& sql, size_t columns, s
 }  // namespace
 
 std::vector<uint32_t> columns_read_by(const Exclusion& exclusion, const Table& table) {
-  std::string all = exclusion.where;
-  for (const Exclusion::Key& key : exclusion.keys) all += " " + key.expression;
+  std::string all = "SELECT " + (exclusion.where.empty() ? "1" : exclusion.where);
+  for (const Exclusion::Key& key : exclusion.keys) all += ", " + key.expression;
   const ParsedStatement s = parse_statement(all);
   std::vector<uint32_t> out;
   if (table.has_rowid()) out.push_back(rowid_column);
   for (const KeyColumn& part : table.key_columns()) out.push_back(part.column);
-  for (size_t i = 0; i < s.tokens.size(); ++i)
-    if (const Column* const column = s.is_identifier(i) ? table.find_column(s.name(i)) : nullptr) out.push_back(column->id);
+  for (const Column& column : table.columns) {
+    const auto is_it = [&](const SyntaxNode& node) {
+      return node.is(NodeKind::column) && same_name(s.name(node.token), column.name);
+    };
+    if (s.tree().may_have(s.all(), is_it)) out.push_back(column.id);
+  }
   return out;
 }
 

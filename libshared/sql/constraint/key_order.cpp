@@ -4,6 +4,7 @@
 #include <set>
 
 #include "sql/parse/lexer.hpp"
+#include "sql/parse/sources.hpp"
 
 namespace ddb::sql {
 
@@ -12,10 +13,9 @@ namespace {
 /// Its triggers name one of these tables, or a view, behind which any may be.
 bool triggers_look_at(const Schema& schema, const Table& table, const std::set<const Table*>& others) {
   return std::ranges::any_of(schema.triggers_of(table.name), [&](const Trigger* trigger) {
-    const ParsedStatement s = parse_statement(trigger->sql);
-    for (size_t i = 0; i < s.tokens.size(); ++i)
-      if (s.is_name(i) && (others.contains(schema.find_table(s.name(i))) || schema.find_view(s.name(i)) != nullptr)) return true;
-    return false;
+    return may_use_relation(parse_statement(trigger->sql), [&](const std::string& name) {
+      return others.contains(schema.find_table(name)) || schema.find_view(name) != nullptr;
+    });
   });
 }
 

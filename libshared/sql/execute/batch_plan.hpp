@@ -6,10 +6,12 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "sql/execute/guarded_choices.hpp"
 #include "sql/execute/plan.hpp"
 #include "sql/fragment/output_table.hpp"
+#include "sql/report/loops.hpp"
 #include "sql/report/plan.hpp"
 
 namespace ddb::sql {
@@ -43,10 +45,13 @@ class PreparedReport {
 /// Belongs to a Plan. The error of a choice completes "no batches, because".
 class BatchPlan : public GuardedChoices<std::expected<std::shared_ptr<PreparedReport>, std::string>> {
  public:
-  BatchPlan(sqlite3* db, optimize::StatisticsByTable sampled, bool forced)
-      : GuardedChoices{db, std::move(sampled)}, is_forced{forced} {}
+  BatchPlan(sqlite3* db, optimize::StatisticsByTable sampled, bool forced, report::Loops of_rows)
+      : GuardedChoices{db, std::move(sampled)}, is_forced{forced}, loops{std::move(of_rows)} {}
 
   const bool is_forced;
+  const report::Loops loops;
+  /// The text and hints of the last variant of the statement that had these loops.
+  std::pair<std::string, std::shared_ptr<const PlanHints>> variant;
 };
 
 }  // namespace ddb::sql

@@ -115,7 +115,9 @@ BatchRunner::Choice BatchRunner::make(const optimize::Knowledge& knowledge) {
   auto planned = report::plan_report(*plan_.variants->editable_text(), knowledge,
                                      {.output = hidden_name(fmt::format("$batches{}", ++outputs)),
                                       .context = settings_.options.fragment_context,
-                                      .weighs_costs = mode_ != BatchMode::force});
+                                      .weighs_costs = mode_ != BatchMode::force,
+                                      .has_policies = !plan_.secured.empty(),
+                                      .loops = plan_.batches->loops});
   if (!planned) return std::unexpected(planned.error());
   auto prepared = std::make_shared<PreparedReport>(work_.db(), *std::move(planned));
   const auto remainder = prepared->query(prepared->planned().remainder);
@@ -131,14 +133,28 @@ std::nullptr_t BatchRunner::note_reason(std::string why) {
   return nullptr;
 }
 
+/// Discards the choices that were made for other statistics, or for another order of the rows (RP8).
+void BatchRunner::renew_plan(optimize::StatisticsByTable statistics) {
+  const Query& query = *plan_.report_query();
+  std::pair variant{std::string{sqlite3_sql(query.get())}, plan_.variants->hints(query)};
+  const bool is_forced = mode_ == BatchMode::force;
+  std::shared_ptr<BatchPlan>& known = plan_.batches;
+  const bool fits = known != nullptr && known->statistics() == statistics && known->is_forced == is_forced;
+  if (fits && known->variant == variant) return;
+  work_.tables().use_hints(variant.second);
+  report::Loops loops = report::loops_of(query, work_.tables());
+  work_.tables().use_hints(nullptr);
+  if (!fits || known->loops != loops)
+    known = std::make_shared<BatchPlan>(work_.db(), std::move(statistics), is_forced, std::move(loops));
+  known->variant = std::move(variant);
+}
+
 std::shared_ptr<PreparedReport> BatchRunner::choose() {
   const char* const why = obstacle();
   auto statistics = why == nullptr || log_ != nullptr ? large_statistics() : std::nullopt;
   if (!statistics) return nullptr;
   if (why != nullptr) return note_reason(why);
-  const bool is_forced = mode_ == BatchMode::force;
-  if (plan_.batches == nullptr || plan_.batches->statistics() != *statistics || plan_.batches->is_forced != is_forced)
-    plan_.batches = std::make_shared<BatchPlan>(work_.db(), *std::move(statistics), is_forced);
+  renew_plan(*std::move(statistics));
   const optimize::Names names = work_.optimizer().names();
   const Choice choice =
       plan_.batches->find_or_make({work_.db(), work_.tables(), work_.optimizer().functions(), names}, bound_.values,

@@ -44,6 +44,7 @@ class BatchRunner : private ExecutionContext {
   std::optional<optimize::StatisticsByTable> large_statistics();
   const char* obstacle();
   Choice make(const optimize::Knowledge& knowledge);
+  void renew_plan(optimize::StatisticsByTable statistics);
   std::shared_ptr<PreparedReport> choose();
   std::nullptr_t note_reason(std::string why);
   SqlResult<std::optional<BoundPlan>> run_chosen(const std::shared_ptr<PreparedReport>& prepared);

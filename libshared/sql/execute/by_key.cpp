@@ -6,6 +6,8 @@
 #include <algorithm>
 
 #include "sql/parse/sql_error.hpp"
+#include "sql/row/cell_mask.hpp"
+#include "sql/row/one_row_table.hpp"
 #include "sql/row/unrefused_memory.hpp"
 #include "sql/write/plain_stage.hpp"
 
@@ -33,9 +35,12 @@ Value stored_under(Affinity affinity, sqlite3_value* given) {
 
 }  // namespace
 
-std::unique_ptr<ByKey> ByKey::of(const ParsedStatement& s, const Schema& schema, sqlite3* db) {
-  auto form = ByKeyForm::of(s, schema, db);
+std::unique_ptr<ByKey> ByKey::of(std::optional<ByKeyForm> form) {
   return form ? std::make_unique<ByKey>(*std::move(form)) : nullptr;
+}
+
+ByKey::ByKey(ByKeyForm form) : form_{std::move(form)}, stored_{form_.table} {
+  for (const size_t position : form_.results) cells_ |= cell_mask(form_.table, {&form_.table.columns[position].id, 1});
 }
 
 std::optional<Bytes> ByKey::key(std::span<const ValueView> parameters) {
@@ -67,14 +72,20 @@ Result<std::span<const ValueView>> ByKey::selected(BytesView key, BytesView valu
   return values_;
 }
 
-bool ByKey::assign(std::span<const ValueView> parameters, Row& row) const {
-  const ResetGuard guard{form_.expressions};
-  const int taken = form_.expressions.parameters();
+/// Steps to the query's only row. False: SQLite has an error.
+bool ByKey::evaluate(const Query& query, std::span<const ValueView> parameters, const Row& row) const {
+  const int taken = query.parameters();
   int number = 0;
   for (const ValueView& value : parameters)
-    if (++number <= taken) form_.expressions.bind(number, value);
+    if (++number <= taken) query.bind(number, value);
+  return (form_.one_row ? form_.one_row->step(query, {row.rowid, views(row)}) : query.step()) == SQLITE_ROW;
+}
+
+bool ByKey::assign(std::span<const ValueView> parameters, Row& row) const {
+  const ResetGuard guard{form_.expressions};
+  auto number = static_cast<int>(parameters.size());
   for (const size_t position : form_.read) form_.expressions.bind(++number, codec::to_view(row.values[position]));
-  if (form_.expressions.step() != SQLITE_ROW) return false;
+  if (!evaluate(form_.expressions, parameters, row)) return false;
   std::vector<Value> results;  // all before any is assigned: they may borrow from the row
   results.reserve(form_.assigned.size());
   for (const size_t position : form_.assigned) {
@@ -85,14 +96,11 @@ bool ByKey::assign(std::span<const ValueView> parameters, Row& row) const {
   return true;
 }
 
-bool ByKey::is_within_bounds(const Row& row) const {
-  return std::ranges::all_of(form_.bounds, [&](const ByKeyForm::Bound& bound) {
-    const Value& value = row.values[bound.position];
-    if (const auto* const real = std::get_if<double>(&value))
-      return static_cast<double>(bound.least) <= *real && *real <= static_cast<double>(bound.most);
-    const auto* const integer = std::get_if<int64_t>(&value);
-    return integer != nullptr ? bound.least <= *integer && *integer <= bound.most : codec::is_null(value);
-  });
+std::optional<bool> ByKey::passes_checks(const Row& row) const {
+  if (!form_.checks) return true;
+  const ResetGuard guard{form_.checks};
+  if (!evaluate(form_.checks, {}, row)) return std::nullopt;
+  return form_.checks.integer(0) != 0;
 }
 
 SqlResult<void> ByKey::check(const Row& row) const {
@@ -104,8 +112,15 @@ SqlResult<void> ByKey::check(const Row& row) const {
   return {};
 }
 
-std::vector<Value> ByKey::returned(const Row& row) const {
+std::optional<std::vector<Value>> ByKey::returned(std::span<const ValueView> parameters, const Row& row) const {
   std::vector<Value> values;
+  if (form_.returning) {
+    const ResetGuard guard{form_.returning};
+    if (!evaluate(form_.returning, parameters, row)) return std::nullopt;
+    values.resize(static_cast<size_t>(form_.returning.columns()));
+    for (int i = 0; Value & value : values) value = codec::to_owned(form_.returning.column(i++));
+    return values;
+  }
   values.reserve(form_.results.size());
   for (const size_t position : form_.results) values.push_back(row.values[position]);
   return values;

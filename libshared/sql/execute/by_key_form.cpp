@@ -1,6 +1,6 @@
 #include "sql/execute/by_key_form.hpp"
 
-#include <sqlite3.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
@@ -9,17 +9,21 @@
 #include "sql/parse/effects.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/table_query.hpp"
+#include "sql/row/one_row_table.hpp"
+#include "sql/row/sqlite_versions.hpp"
+#include "sql/schema_text/sqlite_features.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/write/plain_stage.hpp"
+#include "sql/write/stage.hpp"
 
 namespace ddb::sql {
 
 namespace {
 
-/// Each function is false if the statement needs the ordinary path.
+/// Reads the key and the plain results. Each function is false if the statement needs the ordinary path.
 class ByKeyReader {
  public:
-  ByKeyReader(const TableScope& scope, ByKeyForm& form) : scope_{scope}, form_{form} { number_parameters(s_, edits_); }
+  ByKeyReader(const TableScope& scope, ByKeyForm& form) : scope_{scope}, form_{form} {}
 
   bool select(const TableQuery& query) {
     if (query.is_distinct() || !query.select.children.back()->is(NodeKind::where) || query.clause(NodeKind::order_by) != nullptr)
@@ -34,26 +38,10 @@ class ByKeyReader {
     return form_.limit && limit->children.size() == 1;
   }
 
-  bool change(const SyntaxNode& root, sqlite3* db) {
-    const StatementKind kind = s_.head.kind;
-    if (kind != StatementKind::insert && !read_key(*root.child(NodeKind::where))) return false;
+  bool change(const SyntaxNode& root) {
+    if (s_.head.kind != StatementKind::insert && !read_key(*root.child(NodeKind::where))) return false;
     if (const SyntaxNode* const returned = root.child(NodeKind::results); returned != nullptr && !read_results(*returned))
-      return false;
-    // SQLite 3.40 returns 2.0 as 2 there, and a statement is not to have two answers (BK1).
-    if (std::ranges::any_of(form_.results, [&](size_t i) { return table_.columns[i].affinity == Affinity::real; })) return false;
-    if (kind == StatementKind::erase) return true;
-    expressions_.resize(table_.columns.size());
-    if (kind == StatementKind::update ? !read_assignments(root)
-                                      : !read_values((*root.child(NodeKind::query))[0][0]) || !read_defaults(db))
-      return false;
-    for (size_t i = 0; i < expressions_.size(); ++i)
-      if (!expressions_[i].empty()) form_.assigned.push_back(i);
-    std::ranges::stable_partition(form_.assigned, [&](size_t i) { return table_.columns[i].id != table_.rowid_alias; });
-    std::string text;
-    for (const size_t position : form_.assigned) text += (text.empty() ? "SELECT " : ", ") + expressions_[position];
-    auto query = Query::prepare(db, text, true);
-    if (!query) return false;
-    form_.expressions = *std::move(query);
+      form_.results.clear();
     return true;
   }
 
@@ -100,6 +88,30 @@ class ByKeyReader {
     return terms.empty();
   }
 
+  const TableScope& scope_;
+  ByKeyForm& form_;
+  const ParsedStatement& s_{scope_.s};
+  const Table& table_{scope_.table};
+  const std::vector<ParameterUse> parameters_ = parameter_uses(s_);
+};
+
+/// Prepares the expressions of a change. Each function is false if the statement needs the ordinary path.
+class ByKeyCompiler {
+ public:
+  ByKeyCompiler(const TableScope& scope, const Schema& schema, const ByKeyForm::Site& site, ByKeyForm& form)
+      : scope_{scope}, schema_{schema}, site_{site}, form_{form} {}
+
+  bool change(const SyntaxNode& root) {
+    const SyntaxNode* const returned = root.child(NodeKind::results);
+    if (returned != nullptr && form_.results.empty() && !prepare_returning(*returned)) return false;
+    if (s_.head.kind == StatementKind::erase) return true;
+    const bool is_read = s_.head.kind == StatementKind::update
+                             ? read_assignments(root)
+                             : read_values((*root.child(NodeKind::query))[0][0]) && read_defaults();
+    return is_read && prepare_expressions() && prepare_checks();
+  }
+
+ private:
   bool read_assignments(const SyntaxNode& update) {
     return std::ranges::all_of(update.children, [&](const SyntaxNode* one) {
       if (!one->is(NodeKind::assignment)) return true;
@@ -120,7 +132,7 @@ class ByKeyReader {
   }
 
   /// From the stage, because sessions have their own words for them (SessionOptions::table_text).
-  bool read_defaults(sqlite3* db) {
+  bool read_defaults() {
     const auto takes_default = [&](size_t i) {
       return expressions_[i].empty() && !table_.columns[i].default_sql.empty() && table_.columns[i].id != table_.rowid_alias;
     };
@@ -128,7 +140,7 @@ class ByKeyReader {
     while (i < expressions_.size() && !takes_default(i)) ++i;
     if (i == expressions_.size()) return true;
     constexpr int default_field = 4;
-    const auto columns = Query::prepare(db, "PRAGMA main.table_info(" + quote_name(stage_name(table_.name)) + ")");
+    const auto columns = Query::prepare(site_.db, "PRAGMA main.table_info(" + quote_name(stage_name(table_.name)) + ")");
     for (i = 0; columns && i < expressions_.size() && columns->step() == SQLITE_ROW; ++i)
       if (takes_default(i)) expressions_[i] = "(" + columns->text(default_field) + ")";
     return i == expressions_.size();
@@ -136,88 +148,147 @@ class ByKeyReader {
 
   bool read_expression(const Column& column, const SyntaxNode& value) {
     std::string& text = expressions_[table_.position(column.id)];
-    if (!text.empty() || s_.tree().may_have(value.span, [&](const SyntaxNode& node) { return !read_node(node); })) return false;
-    text = edits_.apply(s_.tokens[value.span.first].offset, s_.tokens[value.span.last - 1].end());
+    if (!text.empty() || !needs_only_row(scope_, value.span)) return false;
+    const bool has_comparison = s_.tree().may_have(value.span, [&](const SyntaxNode& node) { return may_compare(node); });
+    for (const SyntaxNode& node : s_.tree().nodes()) {
+      if (!node.is(NodeKind::column) || node.span.first < value.span.first || node.span.last > value.span.last) continue;
+      if (s_.head.kind == StatementKind::insert) return false;
+      if (has_comparison) reads_row_ = true;
+      else pass_as_parameter(node);
+    }
+    text = edited(value.span);
     return true;
   }
 
-  /// Columns become parameters, which have no affinity and no collation: so nothing in an expression may compare.
-  bool read_node(const SyntaxNode& node) {
+  static bool needs_only_row(const TableScope& scope, TokenSpan span) {
+    return !scope.s.tree().may_have(span, [&](const SyntaxNode& node) {
+      if (node.is(NodeKind::column)) return scope.column(node) == nullptr;
+      if (node.is(NodeKind::literal))
+        return scope.s.is_any(node.token, {"TRUE", "FALSE"}) && scope.table.find_column(scope.s.at(node.token)) != nullptr;
+      return node.is(NodeKind::subquery) || node.is_relation();
+    });
+  }
+
+  bool may_compare(const SyntaxNode& node) const {
     switch (node.kind) {
       case NodeKind::parentheses:
       case NodeKind::unary:
       case NodeKind::null_test:
-      case NodeKind::cast: return true;
+      case NodeKind::cast:
       case NodeKind::literal:
-        return !s_.is_any(node.token, {"TRUE", "FALSE"}) || table_.find_column(s_.at(node.token)) == nullptr;
-      case NodeKind::binary: return s_.is_any(node.token, {"+", "-", "*", "/", "%", "||"});
-      case NodeKind::column: return s_.head.kind == StatementKind::update && read_column(node);
-      case NodeKind::call: break;
-      default: return false;
+      case NodeKind::column: return false;
+      case NodeKind::binary: return !s_.is_any(node.token, {"+", "-", "*", "/", "%", "||"});
+      case NodeKind::call: return calls_any(s_, node, {"min", "max", "nullif"});
+      default: return true;
     }
-    const std::string name = to_lower(s_.name(node.token));
-    return name != "min" && name != "max" && name != "nullif";
   }
 
-  bool read_column(const SyntaxNode& node) {
-    const Column* const column = scope_.column(node);
-    if (column == nullptr) return false;
-    form_.read.push_back(table_.position(column->id));
-    edits_.replace(s_.tokens[node.span.first].offset, s_.tokens[node.token].end(),
+  static bool calls_any(const ParsedStatement& s, const SyntaxNode& node, std::initializer_list<std::string_view> names) {
+    return node.is(NodeKind::call) && std::ranges::count(names, to_lower(s.name(node.token))) > 0;
+  }
+
+  /// That is faster than a cursor, but a parameter has no affinity and no collation.
+  void pass_as_parameter(const SyntaxNode& column) {
+    form_.read.push_back(table_.position(scope_.column(column)->id));
+    edits_.replace(s_.tokens[column.span.first].offset, s_.tokens[column.token].end(),
                    " ?" + std::to_string(own_parameters_ + form_.read.size()) + " ");
-    return true;
+  }
+
+  bool prepare_expressions() {
+    for (size_t i = 0; i < expressions_.size(); ++i)
+      if (!expressions_[i].empty()) form_.assigned.push_back(i);
+    std::ranges::stable_partition(form_.assigned, [&](size_t i) { return table_.columns[i].id != table_.rowid_alias; });
+    std::string list;
+    for (const size_t position : form_.assigned) list += (list.empty() ? "" : ", ") + expressions_[position];
+    return prepare(form_.expressions, reads_row_ ? list + from_row(scope_.label) : list);
+  }
+
+  /// As in SQLite, an UPDATE evaluates only those that name an assigned column. Only the text of the stage compares decimals as numbers.
+  bool prepare_checks() {
+    if (descriptor_of(table_).checks.empty()) return true;
+    const TableDescriptor stage = TableDescriptor::decode(table_.stage_sql.front());
+    const auto is_assigned = [&](const std::string& name) {
+      const Column* const column = table_.find_column(name);
+      return column != nullptr && !expressions_[table_.position(column->id)].empty();
+    };
+    std::string failures;
+    for (const TableDescriptor::Check& check : stage.checks) {
+      if (!is_plain_check(check.expression)) return false;
+      if (s_.head.kind == StatementKind::insert || std::ranges::any_of(check.names, is_assigned))
+        failures += fmt::format(" WHEN NOT {} THEN 0", with_postgres_calls_qualified(check.expression));
+    }
+    return failures.empty() || prepare(form_.checks, "CASE" + failures + " ELSE 1 END" + from_row(stage_name(table_.name)));
+  }
+
+  /// It means the same in a query. SQLite's date functions do not: they refuse 'now' only in a CHECK.
+  bool is_plain_check(const std::string& expression) const {
+    const ParsedStatement check = parse_statement(expression);
+    const auto may_read_clock = [&](const SyntaxNode& node) {
+      return calls_any(check, node, {"date", "time", "datetime", "julianday", "unixepoch", "strftime", "timediff"});
+    };
+    return needs_only_row({check, table_, stage_name(table_.name)}, check.all()) && !has_effects(check, check.all()) &&
+           !check.tree().may_have(check.all(), may_read_clock) && can_evaluate(table_, expression);
+  }
+
+  /// RETURNING knows the table by its name, not by its alias.
+  bool prepare_returning(const SyntaxNode& results) {
+    return needs_only_row({s_, table_, table_.name}, results.span) && !has_effects(s_, results.span) &&
+           prepare(form_.returning, edited(results.span) + from_row(table_.name));
+  }
+
+  /// Internal functions expect a run on a stage.
+  bool has_effects(const ParsedStatement& s, TokenSpan span) const {
+    const auto is_internal = [&](const SyntaxNode& node) {
+      return node.is(NodeKind::call) && s.name(node.token).starts_with('$');
+    };
+    return calls_routine(s.cut(span)) || VolatileCalls{site_.db, schema_, s}.in(span) || s.tree().may_have(span, is_internal);
+  }
+
+  std::string edited(TokenSpan span) { return edits_.apply(s_.tokens[span.first].offset, s_.tokens[span.last - 1].end()); }
+
+  std::string from_row(const std::string& label) {
+    form_.one_row = site_.stages.one_row(table_.id);
+    return " FROM " + quote_name(form_.one_row->name()) + " AS " + quote_name(label);
+  }
+
+  bool prepare(Query& query, const std::string& selected) const {
+    query = Query::prepare(site_.db, "SELECT " + selected, true).value_or(Query{});
+    return bool{query};
   }
 
   const TableScope& scope_;
+  const Schema& schema_;
+  const ByKeyForm::Site& site_;
   ByKeyForm& form_;
   const ParsedStatement& s_{scope_.s};
   const Table& table_{scope_.table};
-  const std::vector<ParameterUse> parameters_ = parameter_uses(s_);
   const size_t own_parameters_{parameter_names(s_).size()};
-  Edits edits_{s_.text};
-  std::vector<std::string> expressions_;  // by the position of their column; empty: it has none
+  Edits edits_{site_.edits};
+  std::vector<std::string> expressions_ = std::vector<std::string>(table_.columns.size());  // by position; empty: it has none
+  bool reads_row_ = false;                                                                  // one of them reads the OneRowTable
 };
-
-/// False unless the condition compares columns of numbers with integers, and joins these by AND.
-bool add_bounds(const std::string& condition, ByKeyForm& form) {
-  const ParsedStatement s = parse_statement(condition);
-  if (s.tree().root() == nullptr) return false;
-  for (const SyntaxNode* const term : s.tree().root()->operands(NodeKind::conjunction)) {
-    if (!term->is(NodeKind::binary) || !s.is_any(term->token, {"<", "<=", ">", ">="})) return false;
-    const Column* const column = TableScope{s, form.table, form.table.name}.column((*term)[0]);
-    const auto value = literal(s, (*term)[1].span, [](std::string_view) { return 0.0; });
-    const auto* const end = value ? std::get_if<int64_t>(&*value) : nullptr;
-    if (column == nullptr || column->affinity < Affinity::numeric || end == nullptr || !std::in_range<int32_t>(*end))
-      return false;
-    ByKeyForm::Bound bound{form.table.position(column->id)};
-    const int64_t gap = s.is_any(term->token, {"<", ">"}) ? 1 : 0;
-    if (s.is_any(term->token, {">", ">="})) bound.least = *end + gap;
-    else bound.most = *end - gap;
-    form.bounds.push_back(bound);
-  }
-  return true;
-}
 
 }  // namespace
 
-std::optional<ByKeyForm> ByKeyForm::of(const ParsedStatement& s, const Schema& schema, sqlite3* db) {
-  if (const auto query = TableQuery::of(s, schema)) {
-    ByKeyForm form{query->table};
-    return ByKeyReader{*query, form}.select(*query) ? std::optional{std::move(form)} : std::nullopt;
-  }
+std::optional<ByKeyForm> ByKeyForm::of_query(const ParsedStatement& s, const Schema& schema) {
+  const auto query = TableQuery::of(s, schema);
+  if (!query) return std::nullopt;
+  ByKeyForm form{query->table};
+  return ByKeyReader{*query, form}.select(*query) ? std::optional{std::move(form)} : std::nullopt;
+}
+
+std::optional<ByKeyForm> ByKeyForm::of_change(const ParsedStatement& s, const Schema& schema, const Site& site) {
   const DmlHead& head = s.head.dml;
   const bool one_row = s.head.kind == StatementKind::insert ? head.rows.size() == 1 && head.upsert.empty() : !head.where.empty();
   const bool plain = head.with.empty() && head.on_conflict == OnConflict::none && head.from.empty() && head.order_limit.empty() &&
                      head.indexed_clause.empty();
   const Table* const table = one_row && plain ? schema.find_table(head.table) : nullptr;
-  const bool updates = s.head.kind == StatementKind::update;
-  if (table == nullptr || !has_plain_stage(*table, schema, updates) || s.tree().root() == nullptr) return std::nullopt;
+  if (table == nullptr || !has_plain_stage(*table, schema, true) || s.tree().root() == nullptr) return std::nullopt;
   const TableScope scope{s, *table, head.alias.empty() ? head.table : head.alias};
   ByKeyForm form{*table};
-  for (const TableDescriptor::Check& check : descriptor_of(*table).checks)
-    if (!add_bounds(check.expression, form)) return std::nullopt;
-  if (!form.bounds.empty() && (calls_routine(s.text) || VolatileCalls{db, schema, s}.in(head.set))) return std::nullopt;  // BK2
-  return ByKeyReader{scope, form}.change(*s.tree().root(), db) ? std::optional{std::move(form)} : std::nullopt;
+  const SyntaxNode& root = *s.tree().root();
+  if (!ByKeyReader{scope, form}.change(root) || !ByKeyCompiler{scope, schema, site, form}.change(root)) return std::nullopt;
+  return form;
 }
 
 }  // namespace ddb::sql

@@ -1,6 +1,7 @@
 // Recognizes the statements that by_key.hpp lists, and says what they read and write.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <span>
 #include <vector>
@@ -10,6 +11,10 @@
 #include "sql/row/query.hpp"
 
 namespace ddb::sql {
+
+class Edits;
+class OneRowTable;
+class Stages;
 
 /// Borrows its table.
 struct ByKeyForm {
@@ -22,24 +27,27 @@ struct ByKeyForm {
     }
   };
 
-  /// What a CHECK such as stock >= 0 asks of a column of numbers. Both ends are included.
-  struct Bound {
-    size_t position = 0;
-    int64_t least = INT64_MIN;
-    int64_t most = INT64_MAX;
+  /// Where the expressions of a change are prepared.
+  struct Site {
+    sqlite3* db;
+    Stages& stages;
+    const Edits& edits;  // of the ordinary statement: they number the parameters, and avoid SQLite's bugs
   };
 
-  /// Of a statement that SQLite has prepared on `db`, and that names no temporary object. nullopt: it needs the ordinary path.
-  static std::optional<ByKeyForm> of(const ParsedStatement& s, const Schema& schema, sqlite3* db);
+  /// Both of a statement that SQLite has prepared, and that names no temporary object. nullopt: it needs the ordinary path.
+  static std::optional<ByKeyForm> of_query(const ParsedStatement& s, const Schema& schema);
+  static std::optional<ByKeyForm> of_change(const ParsedStatement& s, const Schema& schema, const Site& site);
 
   const Table& table;
   std::vector<Operand> key = {};  // in the order of Table::key_columns()
   std::optional<Operand> limit = {};
-  std::vector<size_t> results = {};   // positions of columns, as in the next two
-  std::vector<size_t> assigned = {};  // in the order in which SQLite evaluates them
-  std::vector<size_t> read = {};      // by the expressions, as parameters after the statement's own
-  Query expressions = {};             // SELECT of one for each of `assigned`
-  std::vector<Bound> bounds = {};     // of an UPDATE without effects: all that the table's CHECKs say
+  std::vector<size_t> results = {};           // positions of columns, as in the next two
+  std::vector<size_t> assigned = {};          // in the order in which SQLite evaluates them
+  std::vector<size_t> read = {};              // by the expressions, as parameters after the statement's own
+  std::shared_ptr<OneRowTable> one_row = {};  // if one of these queries reads it
+  Query expressions = {};                     // SELECT of one for each of `assigned`
+  Query checks = {};                          // of the new row, if CHECKs apply: 1 if all hold, else 0
+  Query returning = {};                       // in place of `results`, if one is computed
 };
 
 }  // namespace ddb::sql

@@ -32,7 +32,7 @@ std::optional<SqlResult<int64_t>> DirectWriter::change_by_key(const BoundPlan& b
   if (auto goes_on = progress_.check_interrupt(); !goes_on) return std::unexpected(goes_on.error());
   if (!*value) return 0;
   const auto before = decode_stored(plan.by_key->table(), *key, **value);
-  if (!before || !is_plain(plan.by_key->table(), *before) || !plan.by_key->is_within_bounds(*before)) return std::nullopt;
+  if (!before || !is_plain(plan.by_key->table(), *before)) return std::nullopt;
   if (stack_.statement().locks_found_rows)
     if (auto locked = txn_->reader().lock({&*key, 1}, plan.lock_mode()); !locked) return errors_.of_store(locked.error());
   const Stages::Found found{.key = *key, .value = **value, .row = *before};
@@ -40,23 +40,40 @@ std::optional<SqlResult<int64_t>> DirectWriter::change_by_key(const BoundPlan& b
 }
 
 /// `before`: nullptr for an INSERT.
-std::optional<SqlResult<int64_t>> DirectWriter::write(const BoundPlan& bound, const Stages::Found* before, OwnedRows& rows) {
+SqlResult<int64_t> DirectWriter::write(const BoundPlan& bound, const Stages::Found* before, OwnedRows& rows) {
   const ByKey& plan = *bound.plan->by_key;
   const Table& table = plan.table();
   const bool erases = bound.plan->kind == StatementKind::erase;
   settings_.announce(TriggerPass::changes);
   Row row = before != nullptr ? before->row : Row{.rowid = 0, .values = std::vector<Value>(table.columns.size())};
   if (!erases && !plan.assign(bound.values, row)) return errors_.of_step();
-  if (!plan.is_within_bounds(row)) return std::nullopt;
   const bool needs_rowid = before == nullptr && table.has_rowid();
   if (auto assigned = needs_rowid ? assign_rowid(table, row) : SqlResult<void>{}; !assigned)
     return std::unexpected(assigned.error());
   if (auto checked = plan.check(row); !checked) return std::unexpected(checked.error());
+  const std::optional<bool> passes = plan.passes_checks(row);
+  if (!passes) return errors_.of_step();
+  if (auto staged = *passes ? Result<void>{} : try_on_stage(table, row); !staged) return refuse(staged.error());
   if (needs_rowid) sqlite3_set_last_insert_rowid(work_.db(), row.rowid);
   if (auto written = work_.stages().change_row(table.id, before, erases ? nullptr : &row, settings_.foreign_keys); !written)
     return errors_.of_store(written.error());
-  if (!bound.plan->columns.empty()) rows.push_back(plan.returned(row));
+  if (bound.plan->columns.empty()) return 1;
+  auto returned = plan.returned(bound.values, row);
+  if (!returned) return errors_.of_step();
+  rows.push_back(*std::move(returned));
   return 1;
+}
+
+/// Lets SQLite name the CHECK that the row violates. Nothing is written, because the pass is not the real one.
+Result<void> DirectWriter::try_on_stage(const Table& table, const Row& row) {
+  std::string text = "INSERT INTO main." + quote_name(stage_name(table.name)) + " VALUES (?";
+  for (size_t i = 1; i < row.values.size(); ++i) text += ", ?";
+  const auto insert = Query::prepare(work_.db(), text + ")");
+  if (!insert) return std::unexpected(insert.error());
+  if (auto begun = work_.stages().begin_run(false, settings_.foreign_keys); !begun) return begun;
+  auto inserted = insert->run(views(row));
+  work_.stages().end_run();
+  return inserted;
 }
 
 SqlResult<int64_t> DirectWriter::insert_all(const PlainInsert& plan, std::span<const ValueView> values) {

@@ -57,6 +57,8 @@ SqlResult<Outcome> Executor::run_outermost(const Request& request, RowSink& sink
   settings_.lock_limits.interrupted = false;
   stack_.frame().check_unique = attempt.check_unique;
   if (settings_.is_read_committed()) txn_->next_statement(attempt.is_retry);
+  work_.tables().be_optimistic(!statement.locks_found_rows && cautious_statements_ == 0);
+  if (cautious_statements_ > 0) --cautious_statements_;
   work_.random().forget();
   work_.tables().take_error();
   return plan_and_run(request, sink, attempt);
@@ -112,8 +114,14 @@ SqlResult<Outcome> Executor::plan_and_run(const Request& request, RowSink& sink,
       plan.calls && plan.reads_temporary && !work_.stages().keep_temporary(true);  // a ROLLBACK TO would end its scan
   const auto& parts = is_nested ? work_.triggers().statement().parts : work_.triggers().parts(false);
   WithParts* const with = parts != nullptr ? parts->with.get() : nullptr;
-  const bool reuses = settings_.is_read_committed() && txn_->begun() && !attempt.is_retry && choose_snapshot(plan, with);
-  auto outcome = with != nullptr ? run_part(*bound, locks, sink, *parts) : run_bound(*bound, locks, sink);
+  const bool shares = prefetcher_.is_open() && prefetcher_.begin_statement(request.sql, plan);
+  const bool reuses =
+      !shares && settings_.is_read_committed() && txn_->begun() && !attempt.is_retry && choose_snapshot(plan, with);
+  const bool is_lone = !plan.by_key && plan.kind == StatementKind::select && txn_.is_one_statement() && !plan.calls &&
+                       !is_nested && locks == env::LockMode::none && !attempt.is_retry;
+  auto outcome = with != nullptr ? run_part(*bound, locks, sink, *parts)
+                 : is_lone       ? run_lone(*bound, sink)
+                                 : run_bound(*bound, locks, sink);
   if (reuses && txn_) plan.reuses_snapshot = txn_->reuses_snapshot();
   if (outcome && plan.kind == StatementKind::explain && !plan.calls && !queries_.is_suspended())
     outcome->rows = queries_.explain_parts(request);
@@ -133,6 +141,19 @@ bool Executor::choose_snapshot(const Plan& plan, const WithParts* with) {
     return false;
   txn_->choose_snapshot(env::Snapshot::reused);
   return txn_->reuses_snapshot();
+}
+
+/// P20. A timestamp that is taken late costs up to two round trips more than one that is taken first.
+SqlResult<Outcome> Executor::run_lone(const BoundPlan& bound, RowSink& sink) {
+  constexpr uint8_t fresh_runs_after_miss = 128;
+  Plan& plan = *bound.plan;
+  if (plan.fresh_runs > 0) --plan.fresh_runs;
+  else if (plan.effects.volatility == Volatility::stable) txn_->choose_snapshot(env::Snapshot::current);
+  const uint64_t& late = settings_.lock_limits.counts.late_timestamps;
+  const uint64_t before = late;
+  auto outcome = run_bound(bound, env::LockMode::none, sink);
+  if (late != before) plan.fresh_runs = fresh_runs_after_miss;
+  return outcome;
 }
 
 /// The checks that each run needs, even of a cached plan.

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sql/execute/change_runner.hpp"
+#include "sql/execute/prefetcher.hpp"
 #include "sql/execute/schema_editor.hpp"
 
 namespace ddb::sql {
@@ -24,6 +25,9 @@ class Executor {
   ~Executor() { control_.rollback(); }
   Executor(const Executor&) = delete;
   Executor& operator=(const Executor&) = delete;
+
+  /// K25: a statement outside a transaction has met a conflict, so the next ones lock the rows that an index leads them to.
+  void note_conflict() { cautious_statements_ = 256; }
 
   /// Runs a statement after TransactionControl::begin(), or nested in a running one. Queries stream their rows to `sink`, and changes
   /// leave theirs in the outcome. A failure leaves the transaction as it was, unless it is lost, or ON CONFLICT FAIL has kept rows.
@@ -45,6 +49,7 @@ class Executor {
   const StatementErrors& errors() const { return errors_; }
   const Preparer& preparer() const { return preparer_; }
   Privileges& privileges() { return privileges_; }
+  Prefetcher& prefetcher() { return prefetcher_; }
   RoutineCalls& calls() { return calls_; }
   ConstraintTiming& constraints() { return timing_; }
   QueryRunner& queries() { return queries_; }
@@ -60,6 +65,7 @@ class Executor {
   SqlResult<Outcome> run_nested(const Request& request, RowSink& sink, Attempt attempt);
   SqlResult<Outcome> plan_and_run(const Request& request, RowSink& sink, Attempt attempt);
   bool choose_snapshot(const Plan& plan, const WithParts* with);
+  SqlResult<Outcome> run_lone(const BoundPlan& bound, RowSink& sink);
   SqlResult<void> admit(const Request& request, Plan& plan);
   SqlResult<Outcome> run_part(const BoundPlan& bound, env::LockMode locks, RowSink& sink, const ProgramTriggers::Parts& parts);
   SqlResult<Outcome> run_bound(const BoundPlan& bound, env::LockMode locks, RowSink& sink);
@@ -76,6 +82,7 @@ class Executor {
   Preparer preparer_{settings_, work_, txn_, stack_, counters_, privileges_};
   Stepper stepper_{work_, stack_, progress_, errors_};
   const ExecutionContext context_;
+  Prefetcher prefetcher_{context_};
   RoutineCalls calls_{context_};
   ConstraintTiming timing_{context_};
   QueryRunner queries_{context_, calls_, timing_};
@@ -87,7 +94,8 @@ class Executor {
   TransactionControl control_;
   SchemaEditor schema_editor_;
 
-  bool has_left_changes_ = false;  // the last statement's nested ones have
+  uint32_t cautious_statements_ = 0;  // see note_conflict()
+  bool has_left_changes_ = false;     // the last statement's nested ones have
 };
 
 }  // namespace ddb::sql

@@ -12,6 +12,7 @@
 #include "sql/parse/decimal_results.hpp"
 #include "sql/parse/effects.hpp"
 #include "sql/parse/explicit_collations.hpp"
+#include "sql/parse/relation_names.hpp"
 #include "sql/parse/row_lists.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
@@ -21,6 +22,7 @@
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/parse/upsert.hpp"
 #include "sql/read/long_conditions.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/typed_table.hpp"
 #include "sql/write/new_values.hpp"
 #include "sql/write/pieces.hpp"
@@ -57,7 +59,9 @@ Plan plan_of(const ParsedStatement& s) {
   return plan;
 }
 
-bool has_word(const ParsedStatement& s, std::string_view word) { return s.contains(s.all(), word); }
+bool has_call(const ParsedStatement& s, TokenSpan span, std::string_view function) {
+  return s.tree().may_have(span, [&](const SyntaxNode& node) { return node.is(NodeKind::call) && s.is(node.token, function); });
+}
 
 /// SQLite runs a subquery of SET or RETURNING once if it does not depend on the row, but again for each piece.
 bool has_volatile_query(const ParsedStatement& s, const DmlHead& change, VolatileCalls&& calls) {
@@ -68,7 +72,7 @@ bool has_volatile_query(const ParsedStatement& s, const DmlHead& change, Volatil
 /// P16: each key that the change writes belongs to a row that it has read, unless it has read nothing yet. Another key would count as
 /// unchanged since the reused timestamp, and an earlier commit there would fail the transaction.
 bool reads_before_it_writes(const ParsedStatement& s, const Table& table) {
-  if (table.text || (s.head.kind == StatementKind::insert && has_word(s, "SELECT"))) return false;
+  if (table.text || (s.head.kind == StatementKind::insert && count_selects(s) > 0)) return false;
   const Assigned assigned = assigned_by(s);
   return assigned == nullptr || std::ranges::all_of(*assigned, [&](const std::string& name) {
            const Column* const column = table.find_column(name);
@@ -183,8 +187,8 @@ void Planner::note_calls(const ParsedStatement& s, Plan& plan) const {
   std::vector<TokenSpan> marks;  // inner ones first, and those that only read before all calls
   for (const SyntaxNode& node : tree.nodes()) {
     if (plan.kind != StatementKind::select || !node.is(NodeKind::call) || !s.is(node.token, internal::ahead_function)) continue;
-    if (!s.contains({node.token + 1, node.span.last}, internal::ahead_function))
-      marks.insert(s.contains(node.span, call_function) ? marks.end() : marks.begin(), node.span);
+    if (!has_call(s, {node.token + 1, node.span.last}, internal::ahead_function))
+      marks.insert(has_call(s, node.span, call_function) ? marks.end() : marks.begin(), node.span);
   }
   plan.has_marked_calls = tree.may_have(s.all(), [&](const SyntaxNode& node) { return is_marked_call(s, node); });
   for (const auto [i, behind] : marks) {
@@ -195,7 +199,7 @@ void Planner::note_calls(const ParsedStatement& s, Plan& plan) const {
     if (!ahead) continue;  // it reads a part of WITH
     plan.ahead = *std::move(ahead);
     plan.behind = edits.apply(0, begin) + "?" + std::to_string(plan.parameters.size() + 1) + edits.apply(end, s.text.size());
-    plan.has_cursors = s.contains({i, behind}, "FROM");
+    plan.has_cursors = tree.may_have({i, behind}, [](const SyntaxNode& node) { return node.is(NodeKind::from); });
     return;
   }
   if (plan.has_marked_calls) plan.behind = s.text;
@@ -235,9 +239,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make(const ParsedStatement& s) {
     const std::string text{s.text.substr(name->offset, name->size)};
     return std::unexpected(error_at(s, name->offset, {Code::refused, "the name " + text + " is reserved", {}, {}}));
   }
-  size_t selects = 0;
-  for (size_t i = 0; i < s.tokens.size(); ++i) selects += s.is(i, "SELECT") ? 1 : 0;
-  if (selects > selects_max) {
+  if (count_selects(s) > selects_max) {
     return std::unexpected(to_sql_error({SqlState::statement_too_complex, "a statement takes at most " + std::to_string(selects_max) + " SELECTs"}));
   }
   const Head head = explained_head(s);
@@ -297,10 +299,7 @@ SqlResult<Query> Planner::prepare(const ParsedStatement& s, Edits& edits) {
 }
 
 bool Planner::names_temporary(const ParsedStatement& s) const {
-  for (size_t i = 0; temporary_.used() && i < s.tokens.size(); ++i) {
-    if (s.is_name(i) && temporary_.owns({}, s.name(i))) return true;
-  }
-  return false;
+  return temporary_.used() && std::ranges::any_of(relation_names(s), [&](const RelationName& one) { return temporary_.owns({}, s.name(one.token)); });
 }
 
 SqlResult<std::shared_ptr<Plan>> Planner::make_query(const ParsedStatement& s, Edits& edits) {
@@ -319,7 +318,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_query(const ParsedStatement& s, E
   }
   if (plan.kind == StatementKind::select && !plan.calls) {
     plan.reuses_snapshot = true;
-    if (!plan.reads_temporary) plan.by_key = ByKey::of(s, *schema_, db_);
+    if (!plan.reads_temporary) plan.by_key = ByKey::of(ByKeyForm::of_query(s, *schema_));
     auto totals = take_apart(s, *schema_, std::string{internal::totals_table} + std::to_string(next_totals_));
     if (totals && !temporary_.owns({}, totals->table->name)) plan.totals = TotalsQuery::prepare(db_, *std::move(totals), plan.main.columns());
     if (plan.totals) ++next_totals_;
@@ -332,8 +331,8 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_query(const ParsedStatement& s, E
 
 bool Planner::is_decimal(const ParsedStatement& s, std::string_view column) const {
   bool found = false;
-  for (size_t i = 0; i < s.tokens.size(); ++i) {
-    const Table* const table = s.is_name(i) ? schema_->find_table(s.name(i)) : nullptr;
+  for (const SyntaxNode& node : s.tree().nodes()) {
+    const Table* const table = node.is_relation() || node.is(NodeKind::target) ? schema_->find_table(s.name(node.token)) : nullptr;
     const Column* const own = table == nullptr ? nullptr : table->find_column(column);
     if (own != nullptr && !is_decimal_column(*own)) return false;
     found = found || own != nullptr;
@@ -436,7 +435,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   const auto is_program = [&](const Trigger* trigger) { return programs_.runs(*trigger); };
   plan.has_snapshot = options_.statement_snapshots && !table.text && std::ranges::all_of(schema_->triggers_of(table.name), is_program);
   plan.reads_own_table = plan.has_snapshot && may_see_own_rows(s, head, {table, *schema_, &temporary_});
-  plan.can_lift = schema_->triggers_of(table.name).empty() && !has_word(s, "FAIL") && !has_word(parse_statement(table.sql), "FAIL");
+  plan.can_lift = schema_->triggers_of(table.name).empty() && head.dml.on_conflict != OnConflict::fail && !descriptor_of(table).fails_on_conflict;
   if (auto ready = stages_.prepare(table.name, plan.claims); !ready) return refuse(ready.error());
   Edits edits{s.text};
   number_parameters(s, edits);
@@ -449,7 +448,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
     Edits whole = rewrite_dml(s, head, table, edits, Place::top).edits;
     if (auto judged = prepare(s, whole); !judged) return std::unexpected(refused(head.dml, s, table, judged.error()));
   }
-  RewrittenDml rewritten = rewrite_dml(s, head, table, std::move(edits), Place::top, once);
+  RewrittenDml rewritten = rewrite_dml(s, head, table, edits, Place::top, once);
   if (head.kind != StatementKind::insert && name_token_conditions(s, *schema_, with_tokens)) {  // only the load reads an index
     std::string load = rewrite_dml(s, head, table, std::move(with_tokens), Place::top, once).load;
     if (Query::prepare(db_, load)) rewritten.load = std::move(load);
@@ -472,7 +471,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   plan.reuses_snapshot = !plan.calls && schema_->triggers_of(table.name).empty() && reads_before_it_writes(s, table);
   take_rows_apart(s, head, table, plan);
   plan.plain_insert = PlainInsert::of(s, table, *schema_);
-  if (!plan.reads_temporary) plan.by_key = ByKey::of(s, *schema_, db_);
+  if (!plan.reads_temporary) plan.by_key = ByKey::of(ByKeyForm::of_change(s, *schema_, {db_, stages_, edits}));
   const auto form =
       plan.by_key || plan.in_pieces ? RowByRowForm::none : row_by_row_form(s, head, {table, *schema_, &temporary_}, plan.has_snapshot);
   // A write would end the scan of a temporary table.

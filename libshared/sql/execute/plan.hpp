@@ -76,6 +76,7 @@ struct Plan {
   std::optional<uint64_t> examined_max{};     // rows, by any complete run of a SELECT
   bool is_part = false;                 // it is a fragment itself, merges some, or belongs to a BatchPlan
   bool reuses_snapshot = false;         // P16 is safe for it, and it has read only by key so far
+  uint8_t fresh_runs = 0;               // so many of its next lone runs ask the oracle first, because one needed P22
 
   // Stored functions and their triggers (write/routines.hpp).
   bool calls = false;                           // it may call some

@@ -244,11 +244,18 @@ SqlResult<void> Privileges::check_row_locks(const std::string& relation, const R
   if (!rights.may_some(Right::update, table != nullptr ? table->id : view->id))
     return permission_error(denied(table != nullptr ? "table" : "view", relation, Right::update));
   if (view == nullptr) return {};
-  const auto owner = rights_of(grants_->is_invoker_view(view->id) ? role_ : grants_->owner_of(view->id));
-  if (!owner) return std::unexpected(to_sql_error(owner.error()));
   const ParsedStatement s = parse_statement(view->sql);
-  for (const SourceName& source : sources_of(s))
-    if (auto may = check_row_locks(s.name(source.name), *owner, depth + 1); !may) return may;
+  std::vector<std::string> sources;
+  for (const SourceName& source : sources_of(s)) sources.push_back(s.name(source.name));
+  return check_row_locks_of_view(view->id, sources, depth);
+}
+
+SqlResult<void> Privileges::check_row_locks_of_view(uint64_t view, std::span<const std::string> relations, int depth) {
+  if (role_ == everybody) return {};
+  const auto owner = rights_of(view >= temporary_ids || grants_->is_invoker_view(view) ? role_ : grants_->owner_of(view));
+  if (!owner) return std::unexpected(to_sql_error(owner.error()));
+  for (const std::string& relation : relations)
+    if (auto may = check_row_locks(relation, *owner, depth + 1); !may) return may;
   return {};
 }
 

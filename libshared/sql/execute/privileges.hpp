@@ -80,6 +80,8 @@ class Privileges {
   SqlResult<void> check_waivers(Plan& plan, std::string_view sql);
   /// Checks the UPDATE privilege that FOR UPDATE needs on a table, or on a view and its tables.
   SqlResult<void> check_row_locks(const std::string& relation, const Rights& rights, int depth = 0);
+  /// The same for relations that the query of a view locks. Call rights() first.
+  SqlResult<void> check_row_locks_of_view(uint64_t view, std::span<const std::string> relations, int depth = 0);
   Authorizer& authorizer();
 
   /// Begins to watch a statement that has passed check(). `sql` must stay valid until watched() is reset.

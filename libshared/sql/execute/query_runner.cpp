@@ -162,7 +162,7 @@ OwnedRows QueryRunner::explain_parts(const Request& request) {
 
 SqlResult<uint64_t> QueryRunner::read_by_key(ByKey& plan, const Bytes& key, RowSink& sink) {
   Reader& reader = txn_->reader();
-  const auto value = txn_.is_one_statement() && !stack_.is_nested() ? reader.get_now(key) : reader.get(key);
+  const auto value = txn_.is_one_statement() && !stack_.is_nested() ? reader.get_now(key) : reader.get_cells(key, plan.cells());
   if (!value) return errors_.of_store(value.error());
   if (auto goes_on = progress_.check_interrupt(); !goes_on) return std::unexpected(goes_on.error());
   if (!*value) return 0;
@@ -175,16 +175,25 @@ SqlResult<uint64_t> QueryRunner::read_by_key(ByKey& plan, const Bytes& key, RowS
 /// Returns true at the end of the rows, and false if `pausing` is full.
 SqlResult<bool> QueryRunner::stream(const Query& query, RowSink& sink, uint64_t& count, PausingRows* pausing) {
   std::vector<ValueView> row(static_cast<size_t>(query.columns()));
-  for (;;) {
+  // P22: once its client has rows, a lone query must not see what that client does next.
+  const auto fix_lone_snapshot = [this] {
+    return txn_.is_one_statement() && !stack_.is_nested() && txn_->reader().read_ts() ? txn_->fix_snapshot() : Timestamp{};
+  };
+  constexpr size_t buffered_bytes = 32 << 10;  // no protocol sends rows before it has more
+  for (size_t passed = 0;;) {
     const int rc = progress_.step(query);
     if (rc == SQLITE_DONE) return true;
     if (rc != SQLITE_ROW) return errors_.of_step();
     size_t bytes = 0;
     for (size_t i = 0; i < row.size(); ++i) bytes += owned_bytes(row[i] = query.column(static_cast<int>(i)));
     if (auto fits = work_.memory().check(bytes); !fits) return std::unexpected(to_sql_error(fits.error()));
+    if (std::exchange(passed, passed + bytes) < buffered_bytes && passed >= buffered_bytes)
+      if (auto fixed = fix_lone_snapshot(); !fixed) return errors_.of_store(fixed.error());
     if (auto taken = sink.row(row); !taken) return std::unexpected(to_sql_error(taken.error()));
     ++count;
-    if (pausing != nullptr && pausing->full()) return false;
+    if (pausing == nullptr || !pausing->full()) continue;
+    if (auto fixed = fix_lone_snapshot(); !fixed) return errors_.of_store(fixed.error());
+    return false;
   }
 }
 

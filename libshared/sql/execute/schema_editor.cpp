@@ -43,6 +43,10 @@ Result<void> lock_alone(env::Kv& kv, const LockLimits& limits, uint64_t object, 
   return locked ? Result<void>{} : std::unexpected(locked.error());
 }
 
+StatedIdentities identities_in(const SessionOptions& options) {
+  return options.identities != nullptr ? *options.identities : StatedIdentities{};
+}
+
 }  // namespace
 
 /// After a wait the name may be another object's.
@@ -86,10 +90,11 @@ Result<void> SchemaEditor::adopt_newest_schema() {
 }
 
 SqlResult<void> SchemaEditor::define(std::string_view ddl) {
-  if (txn_)
-    return edit([&](Draft& draft) { return draft.execute(ddl, [&](const Table& table) { return any_row(*txn_, table); }); });
-  const auto done = catalog_.execute(ddl, [this](const Schema& before, Schema& after) -> Result<void> {
-    if (auto placed = check_stated_schemas(before, after, settings_.options.stated_schema); !placed) return placed;
+  const StatedIdentities stated = identities_in(settings_.options);
+  const auto sample = [this](const Table& table) { return any_row(*txn_, table); };
+  if (txn_) return edit([&](Draft& draft) { return draft.execute(ddl, sample, stated); });
+  const auto complete = [&](const Schema& before, Schema& after) -> Result<void> {
+    if (auto placed = check_stated_places(before, after, stated); !placed) return placed;
     const auto change = privileges_.draft().implied_by(before, after, *access_of(before), privileges_.role());
     if (!change || change->edits.empty()) return change ? Result<void>{} : std::unexpected(change.error());
     if (auto there = privileges_.draft().check_roles_exist(catalog_, *change); !there) return there;
@@ -97,7 +102,8 @@ SqlResult<void> SchemaEditor::define(std::string_view ddl) {
     auto applied = apply_change(*change, access);
     set_access(after, std::move(access));
     return applied;
-  });
+  };
+  const auto done = catalog_.execute(ddl, {&stated, complete});
   return done ? SqlResult<void>{} : std::unexpected(to_sql_error(done.error()));
 }
 
@@ -106,7 +112,7 @@ SqlResult<void> SchemaEditor::alter(const AlterTable& wanted) {
 }
 
 SqlResult<void> SchemaEditor::restate(std::span<const Restatement> restatements) {
-  return edit([&](Draft& draft) { return draft.restate(restatements); });
+  return edit([&](Draft& draft) { return draft.restate(restatements, identities_in(settings_.options)); });
 }
 
 SqlResult<void> SchemaEditor::edit(const std::function<Result<void>(Draft& draft)>& change) {
@@ -117,7 +123,7 @@ SqlResult<void> SchemaEditor::edit(const std::function<Result<void>(Draft& draft
   const auto before = txn_.present_schema();
   if (auto changed = change(draft); !changed) return std::unexpected(to_sql_error(changed.error()));
   auto done = with_sqlstate(work_.install(draft.schema()));
-  if (done) done = with_sqlstate(check_stated_schemas(*before, *draft.schema(), settings_.options.stated_schema));
+  if (done) done = with_sqlstate(check_stated_places(*before, *draft.schema(), identities_in(settings_.options)));
   if (done) done = DraftIndexes{*this}.add_new(*before);
   if (done) done = with_sqlstate(privileges_.own_new_objects(*before, *draft.schema()));
   if (done) return done;

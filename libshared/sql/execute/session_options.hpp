@@ -23,6 +23,7 @@ class PolicyReader;
 class Routines;
 class RowWatcher;
 struct Column;
+struct StatedIdentity;
 struct Table;
 
 /// When a key that an INSERT believes absent turns out to exist.
@@ -87,12 +88,10 @@ struct SessionOptions {
   std::function<Result<Catalog*>()> open_roles = {};
   /// Opens a database by its name, for GRANT ... ON DATABASE. May suspend the caller. nullptr: every name means this one.
   std::function<Result<std::shared_ptr<Catalog>>(const std::string& name)> open_database = {};
-  /// Called after a commit has renamed a role, or has dropped it if `to` is empty, for what earlier releases find by its name. May suspend the caller.
-  std::function<Result<void>(const Role& before, const std::string& to)> rename_role = {};
   /// True while the client wants PostgreSQL's refusals of what earlier releases have allowed (ddb.strict).
   std::function<bool()> is_strict = {};
-  /// Returns the schema that the running statement has named for a new or renamed object, by its stored name; empty: it has named none.
-  std::function<std::string_view(const std::string& stored)> stated_schema = {};
+  /// Those of the objects that the running statement creates or renames; outlives the session. nullptr: stored names imply them.
+  const std::vector<StatedIdentity>* identities = nullptr;
   /// The database was a SQLite file, so PRAGMA foreign_keys needs no rights (SE17).
   bool is_adopted = false;
   RowWatcher* watcher = nullptr;     // outlives the session

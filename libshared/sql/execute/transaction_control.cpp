@@ -70,7 +70,7 @@ SqlResult<void> TransactionControl::commit() {
 }
 
 Draft::EditAccess TransactionControl::access_edit_for(Catalog& database) {
-  return [this, &database](const Draft& draft, Schema& after) { return privileges_.draft().complete(database, draft, after); };
+  return [this, &database](Draft& draft, Schema& after) { return privileges_.draft().complete(database, draft, after); };
 }
 
 SqlResult<void> TransactionControl::commit_with_definitions() {
@@ -103,12 +103,7 @@ SqlResult<void> TransactionControl::commit_with_definitions() {
     return failure;
   }
   const auto committed = txn_.release_draft();
-  const auto renamed = privileges_.draft().former_names();
   end(true);
-  const auto& rename = settings_.options.rename_role;
-  for (const auto& role : renamed)
-    if (const auto moved = rename ? rename(*role.before, role.after ? role.after->name : "") : Result<void>{}; !moved)
-      unfinished_ = moved.error().message;
   if (const auto followed = joint.follow(); !followed) unfinished_ = followed.error().message;
   return {};
 }

@@ -46,7 +46,9 @@ Workspace::Workspace(Catalog& catalog, const SessionOptions& options, HiddenName
       tables_{db(), std::move(hidden)},
       planner_{db(), stages_, temporary_, triggers_, options},
       optimizer_{db(), tables_, temporary_, catalog.statistics()},
-      internal_plans_{db(), planner_, tables_} {}
+      internal_plans_{db(), planner_, tables_} {
+  sequences_.drawn().is_strict = options.is_strict;
+}
 
 Result<void> Workspace::open() {
   // Each change on a stage copies its pages to the journal and back.

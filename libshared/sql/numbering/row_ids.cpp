@@ -1,9 +1,12 @@
 #include "sql/numbering/row_ids.hpp"
 
 #include <algorithm>
+#include <iterator>
+#include <ranges>
 #include <string>
 #include <utility>
 
+#include "base/rule.hpp"
 #include "codec/archive.hpp"
 #include "sql/row/attempts.hpp"
 
@@ -19,8 +22,23 @@ constexpr uint64_t noted_blocks = 8;                    // at once: gateways tha
 constexpr uint64_t single_in_turn = 16;
 constexpr uint64_t single_in_row = 128;
 constexpr uint64_t row_per_block = 8;
+constexpr int reads_skipped_when_stale = 16;  // by read_ahead(): a stale mark costs a request more than none
 
 Bytes mark_key(uint64_t table) { return "rowid/" + std::to_string(table); }
+
+struct StoredMark {
+  uint64_t free = 1;
+  Revision revision{};  // zero: there is none
+};
+
+Result<StoredMark> read_mark(env::Meta& meta, uint64_t table) {
+  const auto found = meta.range(mark_key(table), {});
+  if (!found) return std::unexpected(found.error());
+  if (found->entries.empty()) return StoredMark{};
+  const auto free = codec::decode<uint64_t>(found->entries.front().value);
+  if (!free) return std::unexpected(free.error());
+  return StoredMark{*free, found->entries.front().mod_revision};
+}
 
 /// What SQLite draws from once its largest rowid is taken (OP_NewRowid).
 int64_t draw(Random& random) { return static_cast<int64_t>(random.next() & (past_end - 1) >> 1) + 1; }
@@ -45,6 +63,8 @@ struct RowIds::Sequence {
   uint64_t turn = 0;       // in which the block was last known to be the newest
   uint64_t in_turn = 0;    // ids leased in that turn
   uint64_t in_row = 0;     // ids leased since another gateway has leased any
+  std::optional<StoredMark> likely{};  // the shared mark, for the next lease to try without a read
+  int reads_to_skip = 0;
 
   /// Gives up the block, because the mark was set at this revision.
   void start_over(uint64_t first, Revision set) {
@@ -53,6 +73,7 @@ struct RowIds::Sequence {
     mark = set;
     only_observed = false;
     in_turn = in_row = 0;
+    likely.reset();
   }
 };
 
@@ -63,12 +84,16 @@ struct RowIds::Blocks {
   uint64_t doubts = 0;  // counts doubt_blocks()
   uint64_t turns = 0;   // counts begin_turn() for all tables
   bool takes_turns = false;
+  bool gives_back = false;  // as begin_turn()
+  Demand demand;
 
   uint64_t turn_of(const Sequence& sequence) const { return turns + sequence.own_turns; }
   /// How many ids to lease next. Zero: no more than is needed now.
   uint64_t size_for(const Sequence& sequence, const Course& course) const {
     if (!takes_turns && !course.is_ordered) return course.last == INT16_MAX ? block_min : sequence.block;  // a smallint has none to waste
-    const uint64_t for_turn = sequence.turn == turn_of(sequence) && sequence.in_turn >= single_in_turn ? sequence.in_turn : 0;
+    const uint64_t in_turn = sequence.turn == turn_of(sequence) ? sequence.in_turn : 0;
+    const bool is_given_back = gives_back && !course.is_ordered && in_turn > 0;
+    const uint64_t for_turn = is_given_back ? std::max(in_turn, block_min) : in_turn >= single_in_turn ? in_turn : 0;
     const uint64_t for_row = sequence.in_row >= single_in_row ? sequence.in_row / row_per_block : 0;
     return std::min(std::max(for_turn, for_row), block_max);
   }
@@ -103,9 +128,10 @@ RowIds::Sequence& RowIds::take(uint64_t table) {
 Result<int64_t> RowIds::next(uint64_t table, bool autoincrement) {
   const auto given = next(table, Course{}, autoincrement);
   if (!given) return std::unexpected(given.error());
+  const std::lock_guard lock{blocks_->mutex};
+  if (blocks_->gives_back && *given) ++blocks_->demand[table];
   if (*given) return **given;
   if (autoincrement) return fail(Code::store_full, "database or disk is full", "the table's AUTOINCREMENT ids are used up");
-  const std::lock_guard lock{blocks_->mutex};
   return draw(random_);
 }
 
@@ -136,10 +162,67 @@ Result<std::optional<int64_t>> RowIds::next(uint64_t table, const Course& course
   }
 }
 
-void RowIds::begin_turn() {
+void RowIds::begin_turn(Surplus surplus) {
   const std::lock_guard lock{blocks_->mutex};
   blocks_->takes_turns = true;
+  blocks_->gives_back = surplus == Surplus::given_back;
   ++blocks_->turns;
+}
+
+RowIds::Demand RowIds::take_demand() {
+  const std::lock_guard lock{blocks_->mutex};
+  for (const auto& [table, count] : blocks_->demand) blocks_->sequences[table].likely.reset();  // others come next
+  return std::exchange(blocks_->demand, {});
+}
+
+void RowIds::read_ahead(uint64_t table) {
+  std::unique_lock lock{blocks_->mutex};
+  Sequence& before = blocks_->sequences[table];
+  before.reads_to_skip = std::max(before.reads_to_skip - 1, 0);
+  if (before.reads_to_skip > 0 || before.next < before.end) return;
+  lock.unlock();
+  const auto mark = read_mark(meta_, table);
+  lock.lock();
+  if (Sequence& sequence = blocks_->sequences[table]; mark && mark->revision >= sequence.mark) sequence.likely = *mark;
+}
+
+void RowIds::lease_ahead(uint64_t table, uint64_t count) {
+  const auto left = [&] {
+    const std::lock_guard lock{blocks_->mutex};
+    const Sequence& sequence = blocks_->sequences[table];
+    return sequence.end - std::min(sequence.next, sequence.end);
+  };
+  if (left() > 0 && !catch_up(table, true)) return;
+  const uint64_t missing = count - std::min(count, left());
+  if (missing == 0) return;
+  std::unique_lock lock{blocks_->mutex};
+  const uint64_t block = std::clamp(missing, blocks_->size_for(blocks_->sequences[table], {}), block_max);
+  lock.unlock();
+  (void)lease(table, block, 0, {});
+}
+
+bool RowIds::has_surplus(uint64_t table) {
+  const std::lock_guard lock{blocks_->mutex};
+  const Sequence& sequence = blocks_->sequences[table];
+  return sequence.next < sequence.end && sequence.in_row < single_in_row + (sequence.end - sequence.next);
+}
+
+void RowIds::give_back(uint64_t table) {
+  std::unique_lock lock{blocks_->mutex};
+  Sequence& sequence = blocks_->sequences[table];
+  if (sequence.next >= sequence.end) return;
+  const uint64_t next = sequence.next;
+  sequence.in_row -= std::min(sequence.in_row, sequence.end - next);
+  sequence.likely.reset();
+  if (DDB_KEEPS("WL10.stop")) sequence.end = next;
+  const Bytes key = mark_key(table);
+  std::vector<env::MetaCompare> unchanged;
+  if (DDB_KEEPS("WL10")) unchanged.push_back({key, sequence.mark});
+  lock.unlock();
+  const auto put = meta_.txn(std::move(unchanged), {{.key = key, .value = codec::encode(next), .end = {}, .lease = {}}});
+  lock.lock();
+  Sequence& lowered = blocks_->sequences[table];
+  if (put && put->succeeded) lowered.mark = std::max(lowered.mark, put->revision);
 }
 
 void RowIds::begin_turn(uint64_t table) {
@@ -149,7 +232,7 @@ void RowIds::begin_turn(uint64_t table) {
 
 void RowIds::end_turns() {
   const std::lock_guard lock{blocks_->mutex};
-  blocks_->takes_turns = false;
+  blocks_->takes_turns = blocks_->gives_back = false;
 }
 
 void RowIds::doubt_blocks() {
@@ -305,17 +388,13 @@ Result<bool> RowIds::request_lease(uint64_t table, uint64_t block, uint64_t at_l
   return with_attempts(course.is_ordered ? ordered_attempts_max : lease_attempts_max, [&](int) -> Attempted<bool> {
     std::unique_lock lock{blocks_->mutex};
     const uint64_t doubts = blocks_->doubts, turn = blocks_->turn_of(blocks_->sequences[table]);
+    const auto likely = std::exchange(blocks_->sequences[table].likely, std::nullopt);
+    const bool guesses = likely && likely->free <= course.last;  // only a read can tell that the numbers are used up
     lock.unlock();
-    const auto mark = meta_.range(key, {});
+    const auto mark = guesses ? Result<StoredMark>{*likely} : read_mark(meta_, table);
     if (!mark) return std::unexpected(mark.error());
-    uint64_t free = course.first;
-    Revision revision;
-    if (!mark->entries.empty()) {
-      const auto stored = codec::decode<uint64_t>(mark->entries.front().value);
-      if (!stored) return std::unexpected(stored.error());
-      free = *stored;
-      revision = mark->entries.front().mod_revision;
-    }
+    const Revision revision = mark->revision;
+    const uint64_t free = revision ? mark->free : course.first;
     // Another gateway has leased beyond: its ids come after at_least as well.
     uint64_t from = std::min(std::max(free, at_least), past_end);
     if (from > course.last && course.cycle) from = 1;
@@ -327,11 +406,12 @@ Result<bool> RowIds::request_lease(uint64_t table, uint64_t block, uint64_t at_l
     const auto put = meta_.txn({{key, revision}}, {{.key = key, .value = codec::encode(end), .end = {}, .lease = {}}});
     // An unknown outcome may have leased a block that nobody will use: gaps are allowed.
     if (!put && put.error().code != Code::unknown_outcome) return std::unexpected(put.error());
+    lock.lock();
     if (!put || !put->succeeded) {
-      if (end_of(table) != held) return true;  // others of this gateway were faster: what they leased may do
+      if (guesses) blocks_->sequences[table].reads_to_skip = reads_skipped_when_stale;
+      if (blocks_->sequences[table].end != held) return true;  // others of this gateway were faster: what they leased may do
       return TryAgain{{Code::try_again, "rowids are being leased by too many gateways at once", "try again", {}}};
     }
-    lock.lock();
     Sequence& sequence = take(table);
     // Another thread may have leased a later block meanwhile: this one is a gap then, so that ids never fall back.
     if (put->revision <= sequence.mark) return true;
@@ -349,20 +429,22 @@ Result<bool> RowIds::request_lease(uint64_t table, uint64_t block, uint64_t at_l
     sequence.doubts = doubts;
     sequence.in_turn = count + (std::exchange(sequence.turn, turn) == turn ? sequence.in_turn : 0);
     sequence.in_row = count + (follows_own ? sequence.in_row : 0);
+    if (blocks_->gives_back && !course.is_ordered) {
+      blocks_->demand.try_emplace(table);
+      sequence.likely = StoredMark{end, put->revision};
+    }
     return true;
   });
 }
 
 Result<std::optional<int64_t>> RowIds::last(uint64_t table) {
-  const auto mark = meta_.range(mark_key(table), {});
+  const auto mark = read_mark(meta_, table);
   if (!mark) return std::unexpected(mark.error());
-  if (mark->entries.empty()) return std::nullopt;
-  const auto free = codec::decode<uint64_t>(mark->entries.front().value);
-  if (!free) return std::unexpected(free.error());
+  if (!mark->revision) return std::nullopt;
   const std::lock_guard lock{blocks_->mutex};
   const Sequence& sequence = blocks_->sequences[table];
-  const bool is_own = sequence.end == *free && sequence.mark == mark->entries.front().mod_revision;
-  return static_cast<int64_t>((is_own ? sequence.next : *free) - 1);
+  const bool is_own = sequence.end == mark->free && sequence.mark == mark->revision;
+  return static_cast<int64_t>((is_own ? sequence.next : mark->free) - 1);
 }
 
 RowIds::Holding RowIds::holding(uint64_t table) {
@@ -380,7 +462,9 @@ void RowIds::take_back(uint64_t table, uint64_t next, uint64_t held_from) {
   std::unique_lock lock{blocks_->mutex};
   Sequence& sequence = blocks_->sequences[table];
   if (next >= sequence.next || sequence.holding.from > held_from) return;
+  sequence.in_row -= std::min(sequence.in_row, sequence.end - next);
   sequence.next = sequence.end;
+  sequence.likely.reset();
   const Revision mark = sequence.mark;
   lock.unlock();
   const Bytes key = mark_key(table);
@@ -408,17 +492,13 @@ Numbering RowIds::numbering(uint64_t table, bool autoincrement) {
 }
 
 void RowIds::give_back() {
-  std::map<uint64_t, Sequence> leased;
+  std::vector<uint64_t> tables;
   {
     const std::lock_guard lock{blocks_->mutex};
     if (blocks_->threads > 1) --blocks_->threads;
-    else leased.swap(blocks_->sequences);
+    else std::ranges::copy(std::views::keys(blocks_->sequences), std::back_inserter(tables));
   }
-  for (const auto& [table, sequence] : leased) {
-    if (sequence.next == sequence.end) continue;
-    const Bytes key = mark_key(table);
-    (void)meta_.txn({{key, sequence.mark}}, {{.key = key, .value = codec::encode(sequence.next), .end = {}, .lease = {}}});
-  }
+  for (const uint64_t table : tables) give_back(table);
 }
 
 uint64_t RowIds::end_of(uint64_t table) {

@@ -8,6 +8,10 @@
 //   rowid/<table>             the mark: the first id that nobody has leased
 //   rowid_floor/<table>/set   empty, or the first id of an uncalled restart. Written by those, and by all that concern other gateways
 //
+// WL10. An id is leased before it is given, also by the holder of the write lock. Otherwise A shows rowid 5 and loses the lock, B leases 5,
+//       and one of them cannot commit. A gateway that gives the rest of a block back first stops drawing from it, and lowers the mark only
+//       if nobody has written that since its lease. Otherwise A leases 1 to 32, B 33, A gives back from 2 on, and C leases 2 to 33.
+//
 // The threads of a server are gateways to the cluster, but draw from the same blocks, so their ids rise together.
 //
 // A restart, as by setval(), voids all earlier blocks. It writes both keys, and waits until every gateway has called doubt_blocks(). These
@@ -55,6 +59,8 @@ class RowIds {
     std::mutex mutex_;
     std::map<uint64_t, std::weak_ptr<Blocks>> databases_;
   };
+  /// What becomes of the ids that a turn has leased and not used.
+  enum class Surplus : uint8_t { kept, given_back };
   /// Returns once all other gateways have called doubt_blocks(), or have lost their leases.
   using Recall = std::function<Result<void>()>;
 
@@ -87,8 +93,21 @@ class RowIds {
   Result<uint64_t> sole_observations(uint64_t table);
   /// No other gateway draws ids until this one's writer ends. Its ids are above all that others have given, at the cost of a metadata
   /// request for each table. From the first call until end_turns(), blocks have one id unless this gateway has drawn many in a row.
-  void begin_turn();
+  /// Surplus::given_back: the caller ends the turn with take_demand() and give_back(), so only a table's first block in it is that small.
+  void begin_turn(Surplus surplus = Surplus::kept);
   void end_turns();
+  /// Counts of ids, by table.
+  using Demand = std::map<uint64_t, uint64_t>;
+  /// Returns the rowids that turns which give back have used since the last call. It has a zero for other tables that they leased ids of.
+  Demand take_demand();
+  /// Reads the mark, so that the next lease takes one request if it is unchanged by then. Errors only cost that.
+  void read_ahead(uint64_t table);
+  /// In a turn: leases what the next `count` rowids need. next() meets any error again.
+  void lease_ahead(uint64_t table, uint64_t count);
+  /// True if the block has a rest that a turn is to give back: this gateway has not drawn many in a row. Makes no request.
+  bool has_surplus(uint64_t table);
+  /// Gives up the rest of the block, and lets others lease it, unless they have leased beyond (WL10). Safe at any time. Errors are gaps.
+  void give_back(uint64_t table);
   /// The next number of an ordered Course is above all that any gateway has given by now.
   void begin_turn(uint64_t table);
   /// What this gateway has of a table's ids (SC20). Other threads count as other gateways.

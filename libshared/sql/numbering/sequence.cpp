@@ -64,7 +64,7 @@ enum class SequenceMatch : uint8_t { kept, table_in_other_case, usual_in_other_c
 SequenceMatch match_of_key(const Schema& schema, const Table& table, const std::string& stored) {
   const std::string &kept = key_sequence_of(table).name, usual = usual_key_sequence(table);
   if (kept.empty()) return same_name(stored, usual) ? SequenceMatch::usual_in_other_case : SequenceMatch::none;
-  const bool is_exact = implied_place(schema, stored) == ObjectPlace{table.identity.schema, name_within(table, kept)};
+  const bool is_exact = place_of(schema, stored) == ObjectPlace{table.identity.schema, name_within(table, kept)};
   if ((is_exact || same_name(stored, kept)) && stored_spelling(schema, stored) != stored)
     return is_exact ? SequenceMatch::kept : SequenceMatch::kept_in_other_case;
   return same_name(stored, usual) ? SequenceMatch::alias : SequenceMatch::none;
@@ -106,8 +106,9 @@ int64_t last_drawn_rowid(const Table& table) {
   return table.rowid_alias == 0 ? INT64_MAX : std::min(counting_of_key(table).max, highest_in(bytes_of_key(table)));
 }
 
-Result<bool> has_outgrown_type(RowIds& ids, const Table& table) {
-  if (!has_key_sequence(table) || key_sequence_of(table).bytes != 0) return false;
+Result<bool> may_outgrow_type(RowIds& ids, const Table& table, const std::function<bool()>& is_strict) {
+  if (!has_key_sequence(table) || key_sequence_of(table).bytes != 0 || bytes_of_key(table) == 8) return false;
+  if (!is_strict || !is_strict()) return true;
   const auto last = ids.last(table.id);
   if (!last) return std::unexpected(last.error());
   return last->value_or(0) > last_drawn_rowid(table);
@@ -264,7 +265,7 @@ Result<int64_t> SequenceFunctions::next(std::string_view name) {
     const auto drawn = ids_.next(id, course);
     if (!drawn) return std::unexpected(drawn.error());
     if (*drawn) return **drawn;
-    const auto goes_on = has_outgrown_type(ids_, *found->table);
+    const auto goes_on = may_outgrow_type(ids_, *found->table, drawn_.is_strict);
     if (!goes_on) return std::unexpected(goes_on.error());
     if (*goes_on) return ids_.next(id, true);
     return std::unexpected(sequence_used_up(name_of_sequence(*schema_, *found), found->sequence));
@@ -313,7 +314,7 @@ Result<int64_t> SequenceFunctions::set(std::string_view name, int64_t value, boo
   if (!found) return no_sequence(name);
   const Sequence& sequence = found->sequence;
   if (const auto may = may_ ? may_(*found->table, Use::set) : Result<void>{}; !may) return std::unexpected(may.error());
-  if (value < sequence.min || (value > sequence.max && !has_outgrown_type(ids_, *found->table).value_or(false))) {
+  if (value < sequence.min || (value > sequence.max && !may_outgrow_type(ids_, *found->table, drawn_.is_strict).value_or(false))) {
     return fail(SqlState::numeric_value_out_of_range, "setval: value " + std::to_string(value) + " is out of bounds for sequence \"" +
                                   name_of_sequence(*schema_, *found) + "\" (" + std::to_string(sequence.min) + ".." +
                                   std::to_string(sequence.max) + ")");

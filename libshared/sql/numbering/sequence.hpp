@@ -41,8 +41,9 @@ const KeySequence& key_sequence_of(const Table& table);
 Sequence counting_of_key(const Table& table);
 /// The last rowid that any table may draw: the end of its key's type, or of that of the key's sequence.
 int64_t last_drawn_rowid(const Table& table);
-/// Whether the counter is beyond that, where earlier releases did not stop it. Then it goes on. One metadata request at most.
-Result<bool> has_outgrown_type(RowIds& ids, const Table& table);
+/// Whether the counter goes on beyond that. It stops only if its sequence was given a type, or if a strict client reaches the end.
+/// One metadata request at most.
+Result<bool> may_outgrow_type(RowIds& ids, const Table& table, const std::function<bool()>& is_strict);
 /// 2200H or 22003, once that one is drawn.
 Error rowids_used_up(const Table& table);
 std::optional<FoundSequence> find_sequence(const Schema& schema, std::string_view name);
@@ -76,6 +77,7 @@ struct DrawnNumbers {
   void rewind(bool same);
 
   uint64_t sets = 0;  // calls of setval()
+  std::function<bool()> is_strict;  // as in SessionOptions
 
  private:
   struct Tape {

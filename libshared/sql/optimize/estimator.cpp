@@ -6,6 +6,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "sql/parse/node_search.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/read/selectivity.hpp"
 
@@ -189,7 +190,7 @@ bool Estimator::add_comparison(const Block& block, Comparison comparison, std::v
   Relation& relation = relation_of(estimate, column->source);
   if (op == in) {
     restrict_to(estimate, *column, raise_to(hints_of(*column).list_share, list_share(*column, comparison.right)));
-  } else if (!s_.contains(comparison.right, "SELECT") && !s_.references(comparison.right).empty()) {
+  } else if (!may_have(s_, comparison.right, NodeKind::select) && !s_.references(comparison.right).empty()) {
     add_join(block, *column, comparison, estimate);
   } else if (op == eq || op == is) {
     relation.fixed.insert(column->id);
@@ -245,7 +246,9 @@ void Estimator::add_other(const Block& block, TokenSpan condition, Estimate& est
     }
   } else if (const auto comparison = s_.comparison(condition); comparison && comparison->op == ConstraintOp::eq) {
     share = computed_equal_share;
-  } else if (s_.find(condition, {"LIKE", "GLOB", "REGEXP", "pg_like", "pg_ilike"}) < s_.find(condition, {"NOT"})) {
+  } else if (const SyntaxNode* const test = s_.tree().expression(condition);
+             test != nullptr && (test->is(NodeKind::call) || (test->is(NodeKind::binary) && !test->is_negated())) &&
+             s_.is_any(test->token, {"LIKE", "GLOB", "REGEXP", "pg_like", "pg_ilike"})) {
     share = pattern_share;
   }
   relation.other_share *= share;

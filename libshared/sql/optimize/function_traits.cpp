@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sql/parse/node_search.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::sql::optimize {
@@ -28,19 +29,23 @@ FunctionKind FunctionTraits::of_call(const Syntax& s, size_t call) {
   if (s.is_any(call, {"now", "transaction_timestamp", "pg_current_timestamp", "pg_localtimestamp", "pg_current_date"}))
     return FunctionKind::stable;
   if (s.is(call, "pg_call_stable")) return FunctionKind::other;  // it runs statements, which a key query must not
-  const size_t close = s.skip(call + 1) - 1;
-  const size_t count = s.symbol(call + 2, "*") ? 0 : s.list({call + 2, s.find({call + 2, close}, {"ORDER"})}).size();
+  const auto count = std::ranges::count_if(s.tree().at(call)->children, &SyntaxNode::is_expression);
   const auto [at, is_new] = known_.try_emplace({to_lower(s.name(call)), static_cast<int64_t>(count)});
   if (is_new) at->second = look_up(at->first.first, at->first.second);
   return at->second;
 }
 
+FunctionKind FunctionTraits::of_node(const Syntax& s, const SyntaxNode& node) {
+  if (node.is(NodeKind::call) || node.is(NodeKind::table_call) || node.is(NodeKind::binary)) {
+    if (s.is_any(node.token, {"REGEXP", "MATCH"})) return FunctionKind::other;
+    if (!node.is(NodeKind::binary)) return of_call(s, node.token);
+  }
+  return FunctionKind::deterministic;
+}
+
 FunctionKind FunctionTraits::of_span(const Syntax& s, TokenSpan span) {
   FunctionKind kind = FunctionKind::deterministic;
-  for (size_t i = span.first; i < span.last && kind != FunctionKind::other; ++i) {
-    if (s.is_any(i, {"REGEXP", "MATCH"})) return FunctionKind::other;
-    if (s.is_call(i)) kind = std::max(kind, of_call(s, i));
-  }
+  for (const SyntaxNode* const node : nodes_within(s, span)) kind = std::max(kind, of_node(s, *node));
   return kind;
 }
 

@@ -29,6 +29,8 @@ class FunctionTraits {
   FunctionKind of_call(const Syntax& s, size_t call);
   /// The least harmless of all that the span calls.
   FunctionKind of_span(const Syntax& s, TokenSpan span);
+  /// Of what the node itself calls; deterministic if that is nothing.
+  FunctionKind of_node(const Syntax& s, const SyntaxNode& node);
 
  private:
   FunctionKind look_up(const std::string& name, int64_t arguments) const;

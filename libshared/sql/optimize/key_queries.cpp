@@ -8,6 +8,7 @@
 
 #include "sql/condition/index_expressions.hpp"
 #include "sql/optimize/resolver.hpp"
+#include "sql/parse/node_search.hpp"
 #include "sql/parse/rewriter.hpp"
 
 namespace ddb::sql::optimize {
@@ -107,7 +108,7 @@ class KeyQueryWriter {
 
   /// The only source that the expression depends on. Null: there is none, or the expression may have effects.
   const Source* driver_of(const Block& block, TokenSpan expression) const {
-    if (s_.contains(expression, "SELECT") || !resolver_.is_repeatable(expression)) return nullptr;
+    if (sql::may_have(s_, expression, NodeKind::select) || !resolver_.is_repeatable(expression)) return nullptr;
     std::set<const Source*> sources;
     for (const TokenSpan reference : s_.references(expression)) sources.insert(source_of(block, reference));
     return sources.size() == 1 ? *sources.begin() : nullptr;
@@ -178,12 +179,10 @@ class KeyQueryWriter {
         query.is_costly |= is_costly || (encloses(span, block.whole.first) && !block.where.empty());
       }
     }
-    for (size_t i = span.first; i < span.last; ++i) {
-      if (s_.is(i, "IN") && !s_.symbol(i + 1, "(")) return false;
-      if (lists.contains(i)) continue;
-      if (functions_.of_span(s_, {i, i + 1}) == FunctionKind::other) return false;
-    }
-    return true;
+    return !s_.tree().may_have(span, [&](const SyntaxNode& node) {
+      if (node.is(NodeKind::in) && node[1].is_relation()) return true;
+      return !lists.contains(node.token) && functions_.of_node(s_, node) == FunctionKind::other;
+    });
   }
 
   /// The statement reads all rows of the source, so a second run reads no others.

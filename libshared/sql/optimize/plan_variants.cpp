@@ -46,7 +46,7 @@ bool names_column_by_text(const Syntax& s, const QueryBlocks& blocks) {
     return block.whole.last < s.tokens.size() && std::ranges::any_of(block.results, is_unnamed);
   };
   return std::ranges::any_of(s.references(s.all()), is_text) ||
-         (s.contains(s.all(), "NATURAL") && std::ranges::any_of(blocks.all(), is_joined_by_text));
+         (s.tree().may_have(s.all(), &SyntaxNode::is_natural) && std::ranges::any_of(blocks.all(), is_joined_by_text));
 }
 
 /// The rules take TRUE and FALSE for constants, but a column may have such a name.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sql/parse/node_search.hpp"
 #include "sql/read/virtual_table.hpp"
 
 namespace ddb::sql::optimize {
@@ -64,24 +65,24 @@ ResultColumn QueryBlocks::result_of(const SyntaxNode& result) const {
 }
 
 SortTerm QueryBlocks::sort_term_of(const SyntaxNode& term) const {
-  const TokenSpan words{term[0].span.last, term.span.last};
-  const bool descending = s_.contains(words, "DESC");
+  const bool descending = is_descending(s_, term);
   return {.whole = term.span,
           .expression = term[0].span,
           .descending = descending,
-          .nulls_high = s_.contains(words, descending ? "FIRST" : "LAST")};
+          .nulls_high = has_nulls_last(s_, term) != descending};
 }
 
 void QueryBlocks::add_sources(const SyntaxNode& from, Block& block) const {
   bool pinned = false, all_optional = false;
   for (size_t i = 0; i < from.children.size(); i += 2) {
-    const TokenSpan join = i > 0 ? from[i - 1].span : TokenSpan{};
+    static const SyntaxNode none;
+    const SyntaxNode& join = i > 0 ? from[i - 1] : none;
     Source& source = block.sources.emplace_back(&block);
-    source.optional = s_.contains(join, "LEFT");
-    source.pinned = pinned = pinned || source.optional || s_.contains(join, "CROSS");
+    source.optional = join.keeps_left && !join.keeps_right;
+    source.pinned = pinned = pinned || source.optional || join.is_cross;
     source.on = from[i].span_of(NodeKind::on);
-    all_optional |= s_.contains(join, "RIGHT") || s_.contains(join, "FULL");
-    block.merges_columns |= s_.contains(join, "NATURAL") || from[i].child(NodeKind::names) != nullptr;
+    all_optional |= join.keeps_right;
+    block.merges_columns |= join.is_natural || from[i].child(NodeKind::names) != nullptr;
     bind(from[i], source);
   }
   for (Source& source : block.sources) source.optional |= all_optional;

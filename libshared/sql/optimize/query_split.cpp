@@ -8,6 +8,7 @@
 #include <set>
 
 #include "sql/parse/hidden_names.hpp"
+#include "sql/parse/node_search.hpp"
 
 namespace ddb::sql::optimize {
 
@@ -70,9 +71,9 @@ class SelectSplit {
   /// SQLite calls its date functions deterministic, whatever they are asked.
   bool may_read_clock(const SyntaxNode& call) const {
     if (!s_.is_any(call.token, {"date", "time", "datetime", "julianday", "unixepoch", "strftime", "timediff"})) return false;
-    for (size_t i = call.span.first; i < call.span.last; ++i)
-      if (s_.tokens[i].kind == TokenKind::parameter ||
-          s_.is_any(i, {"'now'", "'localtime'", "'utc'", "'subsec'", "'subsecond'", "\"now\""}))
+    for (const SyntaxNode* const node : nodes_within(s_, call.span))
+      if (s_.tokens[node->span.first].kind == TokenKind::parameter ||
+          s_.is_any(node->token, {"'now'", "'localtime'", "'utc'", "'subsec'", "'subsecond'", "\"now\""}))
         return true;
     return call.children.size() <= (s_.is(call.token, "strftime") ? 1U : 0U);
   }

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "sql/condition/index_expressions.hpp"
+#include "sql/parse/node_search.hpp"
 #include "sql/row/sqlite_values.hpp"
 
 namespace ddb::sql::optimize {
@@ -14,21 +15,13 @@ namespace {
 std::optional<std::string> normal_form(const Syntax& s, TokenSpan span,
                                        const std::function<const Column*(TokenSpan)>& column_at) {
   const bool inherits_collation = s.is_any(span.first, {"CAST", "+"});
-  const auto references = s.references(span);
-  auto next = references.begin();
-  std::string form;
-  for (size_t i = span.first; i < span.last; ++i) {
-    if (s.is(i, "COLLATE")) return std::nullopt;
-    if (next == references.end() || next->first != i) {
-      form.append(s.is_identifier(i) ? to_lower(s.name(i)) : std::string{s.at(i)}) += ' ';
-      continue;
-    }
-    const Column* const column = column_at(*next);
-    if (column == nullptr || (inherits_collation && column->collation != Collation::binary)) return std::nullopt;
-    form += '#' + std::to_string(column->id) + ' ';
-    i = (next++)->last - 1;
-  }
-  return form;
+  bool is_plain = !may_have(s, span, NodeKind::collate);
+  std::string form = normal_spelling(s, span, [&](const SyntaxNode& node) {
+    const Column* const column = column_at(node.span);
+    is_plain = is_plain && column != nullptr && (!inherits_collation || column->collation == Collation::binary);
+    return is_plain ? '#' + std::to_string(column->id) : "";
+  });
+  return is_plain ? std::optional{std::move(form)} : std::nullopt;
 }
 
 }  // namespace
@@ -137,7 +130,7 @@ std::optional<StoredColumn> Resolver::sorted_column(const Block& block, TokenSpa
 
 const Source* Resolver::only_table(const Block& block, TokenSpan expression) const {
   const Source* table = nullptr;
-  if (s_.contains(expression, "SELECT")) return nullptr;
+  if (may_have(s_, expression, NodeKind::select)) return nullptr;
   for (const TokenSpan reference : s_.references(expression)) {
     const auto found = column(block, reference);
     if (!found || (table != nullptr && table != found->source)) return nullptr;
@@ -162,9 +155,8 @@ bool Resolver::uses_aliases(const Block& block) const {
 
 bool Resolver::aggregates(const Block& block) const {
   const auto calls_one = [&](TokenSpan span) {
-    for (size_t i = span.first; i < span.last; i = s_.symbol(i, "(") && s_.begins_query(i + 1) ? s_.skip(i) : i + 1)
-      if (s_.is_call(i) && functions_.of_call(s_, i) == FunctionKind::aggregate) return true;
-    return false;
+    return std::ranges::any_of(nodes_outside_subqueries(s_, span),
+                               [&](const SyntaxNode* node) { return functions_.of_node(s_, *node) == FunctionKind::aggregate; });
   };
   return !block.group_by.empty() || !block.having.empty() || calls_one(block.select_list) ||
          std::ranges::any_of(block.order, calls_one, &SortTerm::expression);
@@ -175,7 +167,8 @@ bool Resolver::is_mergeable(const Block& block) const {
 }
 
 bool Resolver::is_constant(TokenSpan span, FunctionKind worst) const {
-  return !span.empty() && s_.references(span).empty() && !s_.contains(span, "SELECT") && functions_.of_span(s_, span) <= worst;
+  return !span.empty() && s_.references(span).empty() && !may_have(s_, span, NodeKind::select) &&
+         functions_.of_span(s_, span) <= worst;
 }
 
 bool Resolver::is_repeatable(TokenSpan span) const {
@@ -188,11 +181,10 @@ bool Resolver::is_repeatable(TokenSpan span) const {
       else if (!s_.begins_query(first + 1)) return false;  // a view or a part of WITH may call anything
     }
   }
-  for (size_t i = span.first; i < span.last; ++i) {
-    if (s_.is(i, "LIMIT") || (s_.is(i, "IN") && !s_.symbol(i + 1, "("))) return false;
-    if (std::ranges::count(table_functions, i) == 0 && functions_.of_span(s_, {i, i + 1}) == FunctionKind::other) return false;
-  }
-  return true;
+  return !s_.tree().may_have(span, [&](const SyntaxNode& node) {
+    if (node.is(NodeKind::limit) || (node.is(NodeKind::in) && node[1].is_relation())) return true;
+    return std::ranges::count(table_functions, node.token) == 0 && functions_.of_node(s_, node) == FunctionKind::other;
+  });
 }
 
 }  // namespace ddb::sql::optimize

@@ -8,6 +8,7 @@
 #include "sql/condition/index_expressions.hpp"
 #include "sql/optimize/rewrite.hpp"
 #include "sql/parse/hidden_names.hpp"
+#include "sql/parse/node_search.hpp"
 
 namespace ddb::sql::optimize {
 
@@ -21,7 +22,7 @@ class ExpressionNamer {
     for (const TokenSpan term : s_.conjuncts(span)) {
       if (const auto arms = s_.disjuncts(term); arms.size() > 1) {
         for (const TokenSpan arm : arms) visit(arm);
-      } else if (const auto comparison = s_.comparison(term); comparison && !s_.contains(term, "COLLATE")) {
+      } else if (const auto comparison = s_.comparison(term); comparison && !may_have(s_, term, NodeKind::collate)) {
         const auto mirrored = comparison->mirrored();
         std::string copies = copy_of(*comparison);
         if (mirrored) copies += copy_of(*mirrored);
@@ -68,9 +69,10 @@ class ExpressionNamer {
 
   bool converts_nothing(const Block& block, TokenSpan value, const Syntax& indexed) {
     const TokenSpan expression = indexed.unwrap(indexed.all());
+    const SyntaxNode* const cast = indexed.tree().expression(expression);
     value = s_.unwrap(value);
-    if (indexed.is_call_of(expression, {"CAST"})) {  // its affinity leaves a value alone that the same CAST would
-      const size_t as = indexed.find({expression.first + 2, expression.last}, {"AS"});
+    if (cast != nullptr && cast->is(NodeKind::cast)) {  // its affinity leaves a value alone that the same CAST would
+      const size_t as = (*cast)[0].span.last;
       return rewrite_.resolver.is_constant(value, FunctionKind::deterministic) &&
              rewrite_.constants.truth(fmt::format("+({0}) = +CAST({0} {1}", s_.cut(value), indexed.cut({as, expression.last}))) ==
                  true;

@@ -2,24 +2,22 @@
 #include <fmt/format.h>
 
 #include "sql/optimize/rewrite.hpp"
+#include "sql/parse/node_search.hpp"
 #include "sql/read/sort_keys.hpp"
 
 namespace ddb::sql::optimize {
 
 namespace {
 
-/// The calls of min() and max() in a result. None if it needs anything else of the rows.
-std::vector<TokenSpan> extremes_of(Rewrite& rewrite, TokenSpan result) {
-  const Syntax& s = rewrite.s;
-  std::vector<TokenSpan> calls;
-  for (size_t i = result.first; i < result.last; ++i) {
-    if (s.is_any(i, {"SELECT", "OVER", "FILTER"}) || !s.references({i, i + 1}).empty()) return {};
-    if (!s.is_call(i) || rewrite.functions.of_call(s, i) != FunctionKind::aggregate) continue;
-    if (!s.is_any(i, {"min", "max"})) return {};
-    calls.push_back({i, s.skip(i + 1)});
-    i = calls.back().last - 1;
-  }
-  return calls;
+/// Appends the calls of min() and max() in a result. False if it needs anything else of the rows.
+bool add_extremes(Rewrite& rewrite, const SyntaxNode& node, std::vector<TokenSpan>& calls) {
+  if (node.is(NodeKind::select) || node.is(NodeKind::column) || node.is(NodeKind::table) ||
+      node.child(NodeKind::window) != nullptr || node.child(NodeKind::where) != nullptr)
+    return false;
+  if (rewrite.functions.of_node(rewrite.s, node) != FunctionKind::aggregate)
+    return std::ranges::all_of(node.children, [&](const SyntaxNode* child) { return add_extremes(rewrite, *child, calls); });
+  calls.push_back(node.span);
+  return rewrite.s.is_any(node.token, {"min", "max"});
 }
 
 std::optional<std::string> read_of_extreme(Rewrite& rewrite, const Block& block, TokenSpan call) {
@@ -39,11 +37,14 @@ std::optional<std::string> read_of_extreme(Rewrite& rewrite, const Block& block,
 
 void read_extremes(Rewrite& rewrite, const Block& block) {
   if (block.sources.empty() || !block.group_by.empty() || !block.having.empty() || !block.order.empty()) return;
-  if (!rewrite.s.contains(block.select_list, "min") && !rewrite.s.contains(block.select_list, "max")) return;
+  if (std::ranges::none_of(calls_within(rewrite.s, block.select_list),
+                           [&](size_t call) { return rewrite.s.is_any(call, {"min", "max"}); }))
+    return;
   std::vector<std::pair<TokenSpan, std::string>> reads;
   for (const ResultColumn& result : block.results) {
-    const auto calls = extremes_of(rewrite, result.expression);
-    if (calls.empty()) return;
+    std::vector<TokenSpan> calls;
+    const SyntaxNode* const value = rewrite.s.tree().expression(result.expression);
+    if (value == nullptr || !add_extremes(rewrite, *value, calls) || calls.empty()) return;
     for (const TokenSpan call : calls) {
       auto read = read_of_extreme(rewrite, block, call);
       if (!read) return;

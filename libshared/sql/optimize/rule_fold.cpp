@@ -53,15 +53,14 @@ class ConditionFolder {
   /// `span`: WHEN ... THEN ... ELSE ...
   std::optional<std::string> choose_branch(TokenSpan span) {
     const auto take = [&](TokenSpan branch) { return fold(branch).value_or(rewrite_.text(branch)); };
-    while (s_.is(span.first, "WHEN")) {
-      const size_t then = s_.find(span, {"THEN"});
-      const auto holds = truth({span.first + 1, then}, "");
+    if (!s_.is(span.first, "WHEN")) return std::nullopt;
+    const SyntaxNode& cases = *s_.tree().at(span.first);
+    for (size_t i = 0; i + 1 < cases.children.size(); i += 2) {
+      const auto holds = truth(cases[i].span, "");
       if (!holds) return std::nullopt;
-      span.first = s_.find({then, span.last}, {"WHEN", "ELSE"});
-      if (*holds) return take({then + 1, span.first});
+      if (*holds) return take(cases[i + 1].span);
     }
-    if (span.empty()) return "0";
-    return s_.is(span.first, "ELSE") ? std::optional{take({span.first + 1, span.last})} : std::nullopt;
+    return cases.children.size() % 2 == 0 ? "0" : take(cases.children.back()->span);
   }
 
   /// c = ?1, where a partial index has that value in its condition: only a literal proves that the index applies.

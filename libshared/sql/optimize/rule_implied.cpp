@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "sql/optimize/rewrite.hpp"
+#include "sql/parse/node_search.hpp"
 
 namespace ddb::sql::optimize {
 
@@ -29,7 +30,8 @@ std::string range_of_pattern(Rewrite& rewrite, const Block& block, TokenSpan ter
   const Syntax& s = rewrite.s;
   if (!s.is_call_of(term, {"pg_like"})) return {};
   const auto arguments = s.arguments(term.first);
-  if (arguments.size() < 2 || (arguments.size() > 2 && s.cut(arguments[2]) != "'\\'") || s.contains(term, "COLLATE")) return {};
+  if (arguments.size() < 2 || (arguments.size() > 2 && s.cut(arguments[2]) != "'\\'") || may_have(s, term, NodeKind::collate))
+    return {};
   const auto column = rewrite.resolver.column(block, arguments[0]);
   if (!column || !rewrite.resolver.is_constant(arguments[1], FunctionKind::deterministic)) return {};
   const Column* const declared = column->declared();
@@ -52,7 +54,9 @@ std::string lists_of_rows(Rewrite& rewrite, const Block& block, TokenSpan term) 
   if (!comparison || comparison->op != ConstraintOp::in) return {};
   const auto columns = items(comparison->left);
   const TokenSpan rows{comparison->right.first + (s.is(comparison->right.first, "VALUES") ? 1 : 0), comparison->right.last};
-  if (columns.size() < 2 || s.contains(term, "SELECT") || s.contains(rows, "CAST") || s.contains(rows, "COLLATE")) return {};
+  if (columns.size() < 2 || may_have(s, term, NodeKind::select) || may_have(s, rows, NodeKind::cast) ||
+      may_have(s, rows, NodeKind::collate))
+    return {};
   std::vector<std::string> lists(columns.size());
   for (const TokenSpan row : s.list(rows)) {
     const auto values = items(row);
@@ -107,7 +111,7 @@ std::string terms_of_table(Rewrite& rewrite, const Source& table, const Arms& ar
       if (rewrite.resolver.only_table(*table.block, term) == &table)
         all.append(all.empty() ? "" : " AND ").append(rewrite.s.cut(term));
     if (all.empty()) return {};
-    const bool collates = std::ranges::any_of(arm, [&](TokenSpan term) { return rewrite.s.contains(term, "COLLATE"); });
+    const bool collates = std::ranges::any_of(arm, [&](TokenSpan term) { return may_have(rewrite.s, term, NodeKind::collate); });
     any.append(any.empty() ? "" : " OR ").append(all).append(collates ? " AND 1" : "");  // parse/explicit_collations.hpp
   }
   return " AND (" + any + ")";
@@ -126,8 +130,8 @@ std::string bound_of_keyset(Rewrite& rewrite, const Arms& arms) {
     if (!first || (first->op != ConstraintOp::eq && first->op != strict->op) || s.cut(first->left) != s.cut(strict->left))
       return false;
     const auto is_bare = [&](TokenSpan value) {
-      return rewrite.resolver.is_constant(value, FunctionKind::deterministic) && !s.contains(value, "CAST") &&
-             !s.contains(value, "COLLATE");
+      return rewrite.resolver.is_constant(value, FunctionKind::deterministic) && !may_have(s, value, NodeKind::cast) &&
+             !may_have(s, value, NodeKind::collate);
     };
     const std::string_view own = s.cut(first->right), other = s.cut(strict->right);
     return own == other || (is_bare(first->right) && is_bare(strict->right) && rewrite.constants.are_identical(own, other));

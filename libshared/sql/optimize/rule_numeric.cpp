@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "sql/optimize/rewrite.hpp"
+#include "sql/parse/node_search.hpp"
 
 namespace ddb::sql::optimize {
 
@@ -42,8 +43,9 @@ struct NumericFormula {
 
 void pack_numeric_sums(Rewrite& rewrite, const Block& block) {
   const Syntax& s = rewrite.s;
-  for (size_t i = block.whole.first; i < block.whole.last; i = s.symbol(i, "(") && s.begins_query(i + 1) ? s.skip(i) : i + 1) {
-    if (!s.is_any(i, {"pg_numeric_sum", "pg_numeric_avg"}) || !s.is_call(i) || !s.is_call(i + 2)) continue;
+  for (const SyntaxNode* const node : nodes_outside_subqueries(s, block.whole)) {
+    const size_t i = node->token;
+    if (!node->is(NodeKind::call) || !s.is_any(i, {"pg_numeric_sum", "pg_numeric_avg"}) || !s.is_call(i + 2)) continue;
     const TokenSpan argument{i + 2, s.skip(i + 1) - 1};
     if (NumericFormula formula; argument.last - argument.first <= formula_tokens_max && formula.add(s, argument))
       rewrite.replace(

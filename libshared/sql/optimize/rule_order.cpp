@@ -6,6 +6,7 @@
 
 #include "sql/condition/index_expressions.hpp"
 #include "sql/optimize/rewrite.hpp"
+#include "sql/parse/node_search.hpp"
 #include "sql/read/read_plan.hpp"
 
 namespace ddb::sql::optimize {
@@ -56,10 +57,10 @@ bool gives_order(const KeyPath& path, const std::vector<KeyedTerm>& terms, const
 /// An aggregate in a subquery belongs to the block if it has only the block's columns.
 bool may_aggregate(Rewrite& rewrite, const Block& block) {
   const Syntax& s = rewrite.s;
-  for (size_t i = block.select_list.first; i < block.select_list.last; ++i) {
-    if (!s.is_call(i) || rewrite.functions.of_call(s, i) != FunctionKind::aggregate) continue;
+  for (const SyntaxNode* const node : nodes_within(s, block.select_list)) {
+    if (rewrite.functions.of_node(s, *node) != FunctionKind::aggregate) continue;
     const auto is_own = [&](TokenSpan reference) { return rewrite.resolver.column(block, reference).has_value(); };
-    if (std::ranges::any_of(s.references({i, s.skip(i + 1)}), is_own)) return true;
+    if (std::ranges::any_of(s.references(node->span), is_own)) return true;
   }
   return false;
 }

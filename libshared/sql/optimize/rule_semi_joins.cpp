@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "sql/optimize/rewrite.hpp"
+#include "sql/parse/node_search.hpp"
 
 namespace ddb::sql::optimize {
 
@@ -44,7 +45,7 @@ void drive_from_inner(Rewrite& rewrite, const Block& outer, TokenSpan term, cons
   const Syntax& s = rewrite.s;
   const Resolver& resolver = rewrite.resolver;
   if (!inner.offset.empty() || (!inner.limit.empty() && s.cut(inner.limit) != "1")) return;
-  if (inner.where.empty() || resolver.aggregates(inner) || s.contains(inner.select_list, "SELECT") ||
+  if (inner.where.empty() || resolver.aggregates(inner) || may_have(s, inner.select_list, NodeKind::select) ||
       resolver.uses_aliases(inner))
     return;
   const auto is_outer = [&](TokenSpan reference) {
@@ -108,7 +109,8 @@ double rows_before_joins(Rewrite& rewrite, const Block& outer, const Block& inne
 /// coalesce() only makes it depend on the other tables.
 void postpone_semi_joins(Rewrite& rewrite, const Block& block) {
   const Syntax& s = rewrite.s;
-  if (block.sources.size() < 2 || !s.contains(block.where, "EXISTS") || !is_estimated(rewrite.estimator.of(block))) return;
+  if (block.sources.size() < 2 || !may_have(s, block.where, NodeKind::exists) || !is_estimated(rewrite.estimator.of(block)))
+    return;
   const Estimate& estimate = rewrite.estimator.of(block);
   std::string columns;
   for (const Source& source : block.sources) {
@@ -127,7 +129,8 @@ void postpone_semi_joins(Rewrite& rewrite, const Block& block) {
 
 void turn_semi_joins(Rewrite& rewrite, const Block& block) {
   const Syntax& s = rewrite.s;
-  if (!s.contains(block.where, "SELECT") || !is_estimated(rewrite.estimator.of(block)) || rewrite.estimator.of(block).correlated)
+  if (!may_have(s, block.where, NodeKind::select) || !is_estimated(rewrite.estimator.of(block)) ||
+      rewrite.estimator.of(block).correlated)
     return;
   for (const TokenSpan term : s.conjuncts(block.where)) {
     if (s.is_call_of(term, {"EXISTS"})) {

@@ -39,8 +39,8 @@ std::optional<std::string> query_of_view(const View& view, const QueryBlocks& st
   const std::string sql = runnable_sql(view);
   const Syntax s{sql};
   const auto is_shadowed = [&](const SourceName& source) { return statement.is_shadowed(s.name(source.name)); };
-  const size_t as = s.find(s.all(), {"AS"});
-  const TokenSpan body{as + 1, s.tokens.size()};
+  const SyntaxNode* const root = s.tree().root();
+  const TokenSpan body = root == nullptr ? TokenSpan{} : root->span_of(NodeKind::query);
   if (body.empty() || std::ranges::any_of(sources_of(s), is_shadowed)) return std::nullopt;
   const Schema& schema = statement.names().schema;
   Edits edits{sql};
@@ -50,10 +50,10 @@ std::optional<std::string> query_of_view(const View& view, const QueryBlocks& st
   keep_explicit_collations(s, edits);
   avoid_sqlite_bugs(s, schema, edits, {is_translated(sql)});
   VolatileCalls{db, schema, s}.mark_comparisons(edits);
-  if (const size_t list = s.find({0, as}, {"("}); list < as) {
+  if (const TokenSpan names = root->span_of(NodeKind::names); !names.empty()) {
     const QueryBlocks blocks{s, statement.names()};
     const Block* const query = blocks.find(body);
-    if (query == nullptr || !rename_results(s, *query, s.list({list + 1, as - 1}), edits)) return std::nullopt;
+    if (query == nullptr || !rename_results(s, *query, s.list(names), edits)) return std::nullopt;
   }
   return edits.apply(s.tokens[body.first].offset, s.tokens.back().end());
 }

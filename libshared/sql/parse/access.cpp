@@ -1,6 +1,9 @@
 #include "sql/parse/access.hpp"
 
 #include <algorithm>
+#include <array>
+#include <bit>
+#include <utility>
 
 namespace ddb::sql {
 
@@ -67,6 +70,27 @@ bool Access::is_member(uint64_t member, uint64_t group) const {
 uint64_t Access::owner_of(uint64_t object) const {
   const auto found = std::ranges::find(owners, object, &Owner::object);
   return found == owners.end() ? everybody : found->role;
+}
+
+std::vector<Right> each_right(Rightset rights) {
+  std::vector<Right> all;
+  for (Rightset one = 1; one <= static_cast<Rightset>(Right::execute); one <<= 1)
+    if ((rights & one) != 0) all.push_back(static_cast<Right>(one));
+  return all;
+}
+
+std::string_view to_string(Right right) {
+  constexpr std::array by_bit{"SELECT",  "INSERT", "UPDATE", "DELETE",  "TRUNCATE",  "REFERENCES",
+                              "TRIGGER", "CREATE", "USAGE",  "CONNECT", "TEMPORARY", "EXECUTE"};
+  return by_bit.at(static_cast<size_t>(std::countr_zero(static_cast<Rightset>(right))));
+}
+
+std::string_view to_string(DefaultsOn kind) {
+  return std::array{"", "TABLES", "SEQUENCES", "FUNCTIONS", "SCHEMAS"}.at(static_cast<size_t>(kind));
+}
+
+Error access_error(SqlState state, std::string message, std::string hint) {
+  return Error{Code::refused, std::move(message), std::move(hint)}.with(state);
 }
 
 }  // namespace ddb::sql

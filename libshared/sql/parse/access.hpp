@@ -9,6 +9,7 @@
 
 #include "base/bytes.hpp"
 #include "base/field_list.hpp"
+#include "base/result.hpp"
 
 namespace ddb::sql {
 
@@ -207,5 +208,17 @@ struct Access {
                      &Access::audited, &Access::revocations, &Access::invoker_views, &Access::size_limit, &Access::policies>{};
   }
 };
+
+constexpr size_t password_bytes_max = 1000;
+
+/// The rights in a set that statements can name.
+std::vector<Right> each_right(Rightset rights);
+/// "SELECT", for a result of each_right().
+std::string_view to_string(Right right);
+/// "TABLES", for the kind() of a DefaultGrant.
+std::string_view to_string(DefaultsOn kind);
+
+/// Code::refused, with this state.
+Error access_error(SqlState state, std::string message, std::string hint = {});
 
 }  // namespace ddb::sql

@@ -40,6 +40,10 @@ std::vector<UpsertClause> upsert_clauses(const ParsedStatement& s, const DmlHead
     const size_t action = std::min(find_word(s, own, "NOTHING"), find_word(s, own, "UPDATE"));
     const size_t where = find_word(s, {action, own.last}, "WHERE");
     clauses.push_back({{own.first, action - 1}, action, {action + 2, where}, {where + 1, own.last}, own.last});
+    if (!s.symbol(own.first, "(")) continue;
+    const size_t behind = skip_parentheses(s, own.first, action);
+    clauses.back().key_terms = {own.first + 1, behind - 1};
+    clauses.back().key_where = {behind + 1, action - 1};
   }
   return clauses;
 }

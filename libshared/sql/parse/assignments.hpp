@@ -26,6 +26,9 @@ struct UpsertClause {
   TokenSpan set = {};
   TokenSpan where = {};
   size_t last = 0;  // the token after the clause
+  // The parts of `key`.
+  TokenSpan key_terms = {};  // within the parentheses
+  TokenSpan key_where = {};
 };
 
 std::vector<UpsertClause> upsert_clauses(const ParsedStatement& s, const DmlHead& change);

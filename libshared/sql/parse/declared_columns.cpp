@@ -8,6 +8,8 @@ namespace ddb::sql {
 
 namespace {
 
+constexpr std::string_view mixed_numbers = "FLEXNUM";  // as Column::type; SQLite has called it so since 3.41
+
 Collation collation_called(std::string_view name) {
   if (same_name(name, "NOCASE")) return Collation::nocase;
   if (same_name(name, "RTRIM")) return Collation::rtrim;
@@ -39,6 +41,8 @@ Affinity affinity_of_type(std::string_view type) {
   if (type.empty() || has("blob")) return Affinity::blob;
   return has("real") || has("floa") || has("doub") ? Affinity::real : Affinity::numeric;
 }
+
+bool mixes_numbers(const Column& column) { return column.id == 0 && column.type == mixed_numbers; }
 
 bool joins_by(const ParsedStatement& s, const SyntaxNode& source, std::string_view name) {
   const SyntaxNode* const names = source.child(NodeKind::names);
@@ -85,9 +89,13 @@ std::vector<Column> DeclaredColumns::of_view(std::string_view create, bool is_te
 }
 
 std::vector<Column> DeclaredColumns::of_temporary(const std::string& name) {
-  const auto view = texts_of_column(
-      temporary_, "SELECT sql FROM temp.sqlite_schema WHERE type = 'view' AND name COLLATE NOCASE = " + quote_text(name), 0);
-  if (!view.empty()) return of_view(view.front(), true);
+  const auto text_of = [&](const std::string& type) {
+    return texts_of_column(
+        temporary_,
+        "SELECT sql FROM temp.sqlite_schema WHERE type = '" + type + "' AND name COLLATE NOCASE = " + quote_text(name), 0);
+  };
+  if (const auto view = text_of("view"); !view.empty()) return of_view(view.front(), true);
+  if (text_of("table").empty()) return {};  // the PRAGMA would find a stored table's module, without its types
   std::vector<Column> all;
   for (const std::string& own : texts_of_column(temporary_, "PRAGMA temp.table_xinfo(" + quote_name(name) + ")", 1)) {
     const char *type = nullptr, *collation = nullptr;
@@ -113,12 +121,53 @@ std::vector<Column> DeclaredColumns::derive(const SyntaxNode& relation) {
   }
   const SyntaxNode* const query = relation.is(NodeKind::query) ? &relation : relation.child(NodeKind::query);
   if (query == nullptr) return all;
-  const std::span<const Column> first = of((*query)[query->child(NodeKind::with) != nullptr ? 1 : 0]);
+  const SyntaxNode& first_arm = (*query)[query->child(NodeKind::with) != nullptr ? 1 : 0];
+  const std::span<const Column> first = of(first_arm);
   all.assign(first.begin(), first.end());
+  for (const SyntaxNode* const arm : query->children)
+    if (arm->is(NodeKind::values) || (arm->is(NodeKind::select) && arm != &first_arm)) mark_mixed_numbers(first_arm, *arm, all);
   const SyntaxNode* const names = relation.child(NodeKind::names);
   for (size_t i = 0; names != nullptr && i < std::min(all.size(), names->children.size()); ++i)
     all[i].name = s_.name((*names)[i].token);
   return all;
+}
+
+bool DeclaredColumns::may_be_whole_real(const SyntaxNode& expression) {
+  const SyntaxNode& value = expression.unwrapped();
+  if (value.is(NodeKind::literal)) return s_.tokens[value.token].kind == TokenKind::real;
+  if (value.is(NodeKind::column) || value.is(NodeKind::cast) || value.is(NodeKind::subquery)) {
+    const Column own = of_expression(value);
+    return own.affinity == Affinity::real || mixes_numbers(own);
+  }
+  if (value.is(NodeKind::call) && s_.is_any(value.token, {"count", "length"})) return false;
+  if (value.is(NodeKind::call) && s_.is_any(value.token, {"avg", "total", "round"})) return true;
+  return std::ranges::any_of(value.children, [&](const SyntaxNode* one) {
+    if (!one->is_expression()) return false;
+    const Column* const operand = one->is(NodeKind::column) ? named_by(*one) : nullptr;  // 2.5 * 2
+    return (operand != nullptr && operand->affinity != Affinity::integer) || may_be_whole_real(*one);
+  });
+}
+
+/// Behind a REAL column, all versions of SQLite make 5.0 of 5. Behind a CAST they do not.
+void DeclaredColumns::mark_mixed_numbers(const SyntaxNode& first, const SyntaxNode& arm, std::vector<Column>& columns) {
+  const auto value_in = [](const SyntaxNode& list, size_t place) -> const SyntaxNode* {
+    if (list.child(NodeKind::star) != nullptr || place >= list.children.size()) return nullptr;
+    return &(list[place].is(NodeKind::result) ? list[place][0] : list[place]).unwrapped();
+  };
+  const std::span lists = std::span{arm.children}.first(arm.is(NodeKind::values) ? arm.children.size() : 1);
+  for (size_t place = 0; place < columns.size(); ++place) {
+    Column& column = columns[place];
+    const SyntaxNode* const own = column.affinity == Affinity::real ? value_in(first[0], place) : nullptr;
+    const bool is_real_cast = own != nullptr && own->is(NodeKind::cast);
+    if (!is_real_cast && column.affinity != Affinity::numeric && column.affinity != Affinity::integer) continue;
+    const auto differs = [&](const SyntaxNode* list) {
+      if (const SyntaxNode* const value = value_in(*list, place))
+        return is_real_cast ? of_expression(*value).affinity != Affinity::real : may_be_whole_real(*value);
+      const std::span<const Column> all = of(arm);
+      return place < all.size() && (mixes_numbers(all[place]) || (all[place].affinity == Affinity::real) != is_real_cast);
+    };
+    if (std::ranges::any_of(lists, differs)) column.id = 0, column.type = mixed_numbers;
+  }
 }
 
 std::vector<Column> DeclaredColumns::of_results(const SyntaxNode& select) {
@@ -173,15 +222,20 @@ Column DeclaredColumns::of_expression(const SyntaxNode& expression) {
   const SyntaxNode& value = expression.unwrapped();
   Column out;
   if (value.is(NodeKind::column)) {
-    if (const Column* const named = named_by(value)) out.affinity = named->affinity, out.collation = named->collation;
+    const Column* const named = named_by(value);
+    if (named != nullptr && mixes_numbers(*named)) out.type = mixed_numbers;
+    if (named != nullptr) out.affinity = named->affinity, out.collation = named->collation;
     else if (s_.is_any(value.token, {"rowid", "_rowid_", "oid"})) out.affinity = Affinity::integer;
   } else if (value.is(NodeKind::collate)) {
     out.affinity = of_expression(value[0]).affinity;
     out.collation = collation_called(s_.name(value.span.last - 1));
   } else if (value.is(NodeKind::cast) || (value.is(NodeKind::unary) && s_.symbol(value.token, "+"))) {
-    out.collation = of_expression(value[0]).collation;
+    const Column operand = of_expression(value[0]);
+    out.collation = operand.collation;
     const TokenSpan type{value[0].span.last + 1, value.span.last - 1};
     if (value.is(NodeKind::cast)) out.affinity = type.empty() ? Affinity::numeric : affinity_of_type(s_.cut(type));
+    const bool may_be_real = operand.affinity == Affinity::real || operand.affinity == Affinity::blob || mixes_numbers(operand);
+    if (out.affinity == Affinity::numeric && may_be_real) out.type = mixed_numbers;  // this CAST leaves 5.0 as it is
   } else if (value.is(NodeKind::subquery) && !of(value).empty()) {
     out.affinity = of(value).front().affinity;
   }

@@ -17,7 +17,10 @@ namespace ddb::sql {
 /// SQLite's rules for a declared type (Datatypes In SQLite, section 3.1).
 Affinity affinity_of_type(std::string_view type);
 
-/// Of a Column that is not stored, only name, affinity and collation are set. Results live as long as this. Not thread-safe.
+/// Whether a column of a subquery has both 5 and 5.0, which its affinity must not convert into each other.
+bool mixes_numbers(const Column& column);
+
+/// A Column that is not stored has only that, its name, affinity and collation. Results live as long as this. Not thread-safe.
 class DeclaredColumns {
  public:
   /// Borrows all three. `temporary`: the connection with the temporary objects; nullptr: there are none.
@@ -34,9 +37,12 @@ class DeclaredColumns {
   const Column* named_by(const SyntaxNode& column);
   /// As a result of a subquery, without a name.
   Column of_expression(const SyntaxNode& expression);
+  /// Of a table or view.
+  std::span<const Column> of_name(const std::string& name, bool may_be_temporary);
 
  private:
-  std::span<const Column> of_name(const std::string& name, bool may_be_temporary);
+  bool may_be_whole_real(const SyntaxNode& expression);
+  void mark_mixed_numbers(const SyntaxNode& first, const SyntaxNode& arm, std::vector<Column>& columns);
   std::vector<Column> of_view(std::string_view create, bool is_temporary);
   std::vector<Column> of_temporary(const std::string& name);
   std::vector<Column> derive(const SyntaxNode& relation);

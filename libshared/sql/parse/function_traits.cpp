@@ -50,6 +50,12 @@ Volatility volatility_of(std::string_view function) {
   return found != volatile_functions.end() && found->name == function ? found->volatility : Volatility::stable;
 }
 
+bool synchronizes(std::string_view function) {
+  if (function.starts_with("pg_")) function.remove_prefix(3);
+  if (volatility_of(function) == Volatility::effects) return !writes_sequence(function) && function != "notify";
+  return function == "sleep" || function == "clock_timestamp" || function == "timeofday";
+}
+
 bool writes_sequence(std::string_view function) { return function == "nextval" || function == "setval"; }
 
 }  // namespace ddb::sql

@@ -14,6 +14,8 @@ enum class Volatility : uint8_t {
 
 /// `function`: in lower case, as a client or a translation calls it. Any thread.
 Volatility volatility_of(std::string_view function);
+/// True if a call may wait for other sessions or tells the present time, so that later reads must see what was committed before it.
+bool synchronizes(std::string_view function);
 /// True for nextval() and setval().
 bool writes_sequence(std::string_view function);
 

@@ -305,15 +305,34 @@ class HeadParser : TokenCursor {
     if (head_.tag == "CREATE TABLE" && accept("AS")) {
       head_.create_as = {if_exists, name, span, {at_, last_}};
     }
+    head_.name = span;
+    head_.is_conditional = if_exists;
+    if (head_.tag == "CREATE INDEX" || head_.tag == "CREATE TRIGGER") {
+      at_ = find_word(s_, {at_, last_}, "ON");
+      if (accept("ON")) head_.on_table = qualified_name(schema, name);
+    } else if (head_.tag == "ALTER TABLE" && accept("ADD")) {
+      accept("COLUMN");
+      head_.added = {at_, last_};
+    }
   }
 
   void pragma() {
     head_.kind = StatementKind::pragma;
     qualified_name(head_.pragma.schema, head_.pragma.name);
     head_.pragma.name = to_lower(head_.pragma.name);
-    head_.pragma.assigns = accept_symbol("=") || accept_symbol("(");
+    const bool is_enclosed = accept_symbol("(");
+    head_.pragma.assigns = is_enclosed || accept_symbol("=") || accept_symbol("==");
+    const bool is_whole = !head_.pragma.assigns || (pragma_value() && (!is_enclosed || accept_symbol(")")));
+    if (!is_whole || more()) head_.pragma.stray = at_;
+  }
+  bool pragma_value() {
     const bool negative = accept_symbol("-");
-    if (head_.pragma.assigns && at_ < last_) head_.pragma.value = (negative ? "-" : "") + s_.name(at_);
+    const bool is_signed = negative || accept_symbol("+");
+    if (!more() || word("NULL") || (is_signed && at_name())) return false;
+    const TokenKind kind = s_.tokens[at_].kind;
+    if (kind == TokenKind::parameter || kind == TokenKind::symbol || kind == TokenKind::blob) return false;
+    head_.pragma.value = (negative ? "-" : "") + s_.name(at_++);
+    return true;
   }
 
   void transaction() {

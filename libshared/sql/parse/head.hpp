@@ -75,6 +75,7 @@ struct PragmaHead {
   std::string name;             // in lower case
   std::string value;            // unquoted; empty: none
   bool assigns = false;         // name = value or name(value)
+  size_t stray = 0;             // the first token that is wrong or missing; zero: the syntax is right
 };
 
 struct Head {
@@ -88,6 +89,11 @@ struct Head {
   PragmaHead pragma;
   CreateAsHead create_as;         // select empty: not this form
   std::vector<std::string> object;  // of CREATE and DROP: the name
+  // CREATE, DROP, ALTER
+  TokenSpan name = {};          // [schema.]name
+  TokenSpan on_table = {};      // the same of the table of a new index or trigger
+  TokenSpan added = {};         // behind ADD [COLUMN]
+  bool is_conditional = false;  // IF [NOT] EXISTS
 };
 
 /// A statement's text, its tokens (the closing semicolon and all behind it left out) and its head.
@@ -113,6 +119,7 @@ struct ParsedStatement {
   bool is_any(size_t token, std::initializer_list<std::string_view> words) const;  // keywords or symbols
   bool contains(TokenSpan span, std::string_view word) const;                      // at any depth
   std::string name(size_t token) const { return unquote(at(token)); }
+  std::string own_name(TokenSpan qualified) const { return qualified.empty() ? "" : name(qualified.last - 1); }  // without its schema
 };
 
 ParsedStatement parse_statement(std::string_view text);

@@ -61,13 +61,4 @@ bool may_name(std::string_view sql, std::string_view name) {
   return occurs_with(first) || (first >= 'a' && first <= 'z' && occurs_with(static_cast<char>(first - 'a' + 'A')));
 }
 
-bool may_have_name(std::string_view sql, std::string_view name) {
-  const auto is_of_word = [](char c) { return (lower(c) >= 'a' && lower(c) <= 'z') || is_digit(c) || c == '_'; };
-  const std::string text = to_lower(sql);
-  const std::string word = to_lower({name.begin(), std::ranges::find_if_not(name, is_of_word)});  // no quoting changes it
-  for (size_t at = text.find(word); at != std::string::npos && !word.empty(); at = text.find(word, at + 1))
-    if ((at == 0 || !is_of_word(text[at - 1])) && !is_of_word(text[at + word.size()])) return true;
-  return word.empty();
-}
-
 }  // namespace ddb::sql

@@ -22,7 +22,5 @@ std::set<PossibleName> possible_names(std::string_view source);
 
 /// False if the text cannot have the name, in any case or quotes. It is cheap, and only saves parsing: true proves nothing.
 bool may_name(std::string_view sql, std::string_view name);
-/// As may_name(), but a part of a longer word does not count.
-bool may_have_name(std::string_view sql, std::string_view name);
 
 }  // namespace ddb::sql

@@ -400,7 +400,7 @@ std::optional<Token> internal_name(const ParsedStatement& s, const Schema& schem
                              internal::live_function, internal::count_function, internal::act_function, internal::text_function, internal::source_table, internal::schema_table, internal::sequence_table}) {
       if (quote_name(name) == taken) return token;
     }
-    for (const auto begin : {internal::totals_table, internal::beyond_table, internal::parents_prefix})
+    for (const auto begin : {internal::one_row_table, internal::totals_table, internal::beyond_table, internal::parents_prefix})
       if (name.starts_with(begin)) return token;
     const auto stem = std::string_view{name}.substr(0, name.size() - std::min(name.size(), internal::stage_suffix.size()));
     static_assert(internal::unindexed_suffix.size() == internal::stage_suffix.size());
@@ -489,6 +489,8 @@ TriggerHead parse_trigger(const ParsedStatement& s) {
   if (name_end + 1 < last && s.symbol(name_end, ".")) name_end += 2;
   head.table = {on + 1, name_end};
   head.begin = find_word(s, {name_end, last}, "BEGIN");
+  while (head.begin < last && s.is_any(head.begin - 1, {".", "IN", "COLLATE"}))  // a name in the condition
+    head.begin = find_word(s, {head.begin + 1, last}, "BEGIN");
   const size_t when = find_word(s, {name_end, head.begin}, "WHEN");
   if (when < head.begin) head.when = {when + 1, head.begin};
   size_t first = head.begin + 1;

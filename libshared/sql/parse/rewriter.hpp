@@ -69,6 +69,7 @@ constexpr std::string_view row_column = "$row";
 constexpr std::string_view source_table = "\"$src\"";
 constexpr std::string_view schema_table = "\"$schema\"";
 constexpr std::string_view sequence_table = "\"$sequence\"";
+constexpr std::string_view one_row_table = "$one_row";     // and a number: the row of a change by key
 constexpr std::string_view totals_table = "$totals";       // and a number: what ranges have added up for one plan
 constexpr std::string_view parents_prefix = "$parent";     // of what finds the children of many parents (constraint/parent_set.hpp)
 constexpr std::string_view beyond_table = "$beyond";       // and a table's id: the table as the other schema of a migration has it

@@ -147,7 +147,7 @@ const Index* Table::key_index() const {
 
 const std::vector<KeyColumn>& Table::declared_key() const {
   static const std::vector<KeyColumn> rowid{KeyColumn{.column = rowid_column, .expression = {}}};
-  return primary_key.empty() || (clustering == Clustering::rowid && rowid_alias == 0) ? rowid : primary_key;
+  return primary_key.empty() || has_key_beside_rowid() ? rowid : primary_key;
 }
 
 size_t SchemaNames::Hash::operator()(std::string_view name) const {
@@ -266,9 +266,8 @@ std::vector<SchemaRow> schema_rows(const Schema& schema) {
       rows[table.primary_key_index] = {"index", table.primary_key_index_name, table.name, table.primary_key_index, {}};
     if (table.text) continue;
     for (const auto& index : table.indexes)
-      rows[index.id] = {"index", index.name, table.name, index.id,
-                        index.sql.empty() ? std::nullopt : std::optional{index.sql}};
-    if (const Index* const hidden = table.key_index()) rows.erase(hidden->id);
+      if (index.origin != IndexOrigin::primary_key)
+        rows[index.id] = {"index", index.name, table.name, index.id, index.sql.empty() ? std::nullopt : std::optional{index.sql}};
   }
   for (const auto& [id, object] : schema.objects()) rows[id] = {"view", object.name, object.name, 0, object.sql};
   for (const auto& [id, trigger] : schema.triggers) rows[id] = {"trigger", trigger.name, trigger.table, 0, trigger.sql};

@@ -152,7 +152,7 @@ enum class IndexState : uint8_t {
   public_ = 3,
 };
 
-/// text: the index that a full-text table has by itself; primary_key: see Table::key_index(). No statement can name these.
+/// text: the index that a full-text table has by itself; primary_key: see Table::key_index() and has_key_beside_rowid(). No statement can name these.
 enum class IndexOrigin : uint8_t { create = 1, unique = 2, primary_key = 3, text = 4 };
 
 /// What a token index cuts its values into (row/token_entries.hpp). Numbers are stored: never reuse.
@@ -315,6 +315,8 @@ struct Table {
   Decoded<TableDescriptor> decoded{};
 
   bool has_rowid() const { return clustering != Clustering::without_rowid; }
+  /// True if the rows are stored by rowid and the primary key is an index, as in a file of SQLite (schema/rowid_layout.hpp).
+  bool has_key_beside_rowid() const { return clustering == Clustering::rowid && rowid_alias == 0 && !primary_key.empty(); }
   const Column* column(uint32_t column_id) const;               // nullptr: no such column
   const Column* find_column(std::string_view column_name) const;  // ASCII case-insensitive
   /// Position in `columns`; columns.size() when there is none.
@@ -327,7 +329,7 @@ struct Table {
   /// The columns that make up the row's key, the rowid that completes a NULL aside: the declared key, with the tenant in front of it if
   /// prepends_tenant().
   const std::vector<KeyColumn>& key_columns() const;
-  /// The primary key, or rowid_column if there is none.
+  /// The primary key, or rowid_column if there is none or has_key_beside_rowid().
   const std::vector<KeyColumn>& declared_key() const;
   bool prepends_tenant() const { return group && !group->key.empty(); }
   /// Keeps the primary key unique over all tenants if prepends_tenant(); nullptr: there is none.

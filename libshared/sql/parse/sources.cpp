@@ -76,6 +76,19 @@ std::vector<SourceName> sources_of(const ParsedStatement& s) {
   return found;
 }
 
+bool may_use_relation(const ParsedStatement& s, const std::function<bool(const std::string&)>& test) {
+  if (!s.head.on_table.empty() && test(s.own_name(s.head.on_table))) return true;
+  return s.tree().may_have(s.all(), [&](const SyntaxNode& node) {
+    return (node.is_relation() || node.is(NodeKind::target)) && node.common_table == nullptr && test(s.name(node.token));
+  });
+}
+
+size_t count_selects(const ParsedStatement& s) {
+  size_t count = 0;
+  for (size_t i = 0; i < s.tokens.size(); ++i) count += s.is(i, "SELECT") ? 1 : 0;
+  return count;
+}
+
 std::vector<NamingCall> naming_calls(const ParsedStatement& s) {
   std::vector<NamingCall> found;
   for (size_t i = 0; i + 3 < s.tokens.size(); ++i) {
@@ -92,6 +105,7 @@ std::vector<NamingCall> naming_calls(const ParsedStatement& s) {
 DefinitionNames DefinitionNames::of(const ParsedStatement& s) {
   DefinitionNames out;
   for (size_t i = 1; i < s.tokens.size(); ++i) {
+    if (s.is(i - 1, "REFERENCES")) out.parents.push_back(s.name(s.symbol(i + 1, ".") ? i + 2 : i));
     if (s.is_any(i - 1, {"INTO", "UPDATE", "REFERENCES"})) out.targets.push_back(s.name(i));
     else if (s.is_identifier(i)) out.others.push_back(s.name(i));
   }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -19,6 +20,12 @@ struct SourceName {
 /// Of the whole statement, sub-queries included, from left to right; and what DELETE is FROM. Without a tree, other words may be among them.
 std::vector<SourceName> sources_of(const ParsedStatement& s);
 
+/// True if the statement reads or changes a relation whose name passes the test, or is a trigger on one. Also true without a tree.
+bool may_use_relation(const ParsedStatement& s, const std::function<bool(const std::string&)>& test);
+
+/// SELECT is a reserved word, so this is exact without a tree, which a statement may nest too deeply for.
+size_t count_selects(const ParsedStatement& s);
+
 /// A call whose first argument names a user's function or a sequence.
 struct NamingCall {
   std::string function;         // in lower case
@@ -34,6 +41,7 @@ struct DefinitionNames {
   std::vector<std::string> targets = {};  // that its statements change, or its foreign keys refer to
   std::vector<std::string> others = {};
   std::optional<std::string> renamed_to = {};
+  std::vector<std::string> parents = {};  // of its foreign keys
 
   static DefinitionNames of(const ParsedStatement& s);
 };

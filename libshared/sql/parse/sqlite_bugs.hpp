@@ -1,6 +1,6 @@
 // The wrong answers that SQLite has corrected since 3.40, and how a process with an older library avoids them.
 //
-// A bug is a line of one table: the versions that have it, the form that meets it, and a remedy. That is one of three:
+// A bug is a line of a table (bug_site.hpp): the versions that have it, the form that meets it, and a remedy. That is one of three:
 //
 //   an optimization is off on every connection   if only real tables gain from it, which are temporary ones and stages
 //   it is off for statements with the form       the session does so before it prepares or runs one (MisleadingForms)

@@ -196,6 +196,10 @@ std::string on_one_line(std::string_view statement) {
   return line;
 }
 
+bool has_same_tokens(std::string_view a, std::string_view b) {
+  return std::ranges::equal(tokenize(a), tokenize(b), [&](Token x, Token y) { return a.substr(x.offset, x.size) == b.substr(y.offset, y.size); });
+}
+
 std::string_view before_password(std::string_view text) {
   constexpr std::string_view word = "password";
   const size_t at = to_lower(text).find(word);

@@ -65,6 +65,8 @@ bool is_blank(std::string_view sql);
 std::string_view terminator_of(std::string_view statement);
 /// Without the line ends between its tokens. Comments in /* */ stay: PostgreSQL's attributes are stored in them.
 std::string on_one_line(std::string_view statement);
+/// True if two texts differ only in white space and comments.
+bool has_same_tokens(std::string_view a, std::string_view b);
 /// Up to the first word PASSWORD, also one in a string or a comment: the body of a function may set one.
 std::string_view before_password(std::string_view text);
 /// False if the text would end a comment around it.

@@ -238,15 +238,16 @@ class SyntaxParser : TokenCursor {
     const Start start = open();
     for (source(); is_any({",", "JOIN"}) || is_join_word(); source()) {
       const Start join = open();
-      bool keeps_left = false, keeps_right = false;
-      for (; is_join_word(); ++at_) {
-        keeps_left |= is_any({"LEFT", "FULL"});
-        keeps_right |= is_any({"RIGHT", "FULL"});
-      }
+      while (is_join_word()) ++at_;
       if (!accept_symbol(",")) expect("JOIN");
       close(join, NodeKind::join);
-      stack_.back()->keeps_left = keeps_left;
-      stack_.back()->keeps_right = keeps_right;
+      SyntaxNode& node = *stack_.back();
+      for (size_t i = join.token; i < at_; ++i) {
+        node.keeps_left |= s_.is_any(i, {"LEFT", "FULL"});
+        node.keeps_right |= s_.is_any(i, {"RIGHT", "FULL"});
+        node.is_natural |= s_.is(i, "NATURAL");
+        node.is_cross |= s_.is(i, "CROSS");
+      }
     }
     close(start, NodeKind::from);
     --depth_;

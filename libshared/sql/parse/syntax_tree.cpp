@@ -99,6 +99,11 @@ bool SyntaxTree::may_have(TokenSpan span, const std::function<bool(const SyntaxN
 
 size_t label_of(const SyntaxNode& source) { return source.token != SyntaxNode::no_token ? source.token : source[0].token; }
 
+size_t qualifier_of(const SyntaxNode& node) {
+  const bool is_qualified = (node.is(NodeKind::column) || node.is(NodeKind::star)) && node.span.last >= node.span.first + 3;
+  return is_qualified ? node.span.last - 3 : SyntaxNode::no_token;
+}
+
 const SyntaxNode* join_of(const SyntaxNode& source) {
   const auto& all = source.parent->children;
   return all.front() == &source ? nullptr : *std::prev(std::ranges::find(all, &source));

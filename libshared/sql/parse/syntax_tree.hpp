@@ -92,6 +92,8 @@ struct SyntaxNode {
   Precedence loosest = Precedence::atom;  // of all its operators outside parentheses, calls and CASE
   bool keeps_left = false;                // of a join: LEFT or FULL
   bool keeps_right = false;               // of a join: RIGHT or FULL
+  bool is_natural = false;                // of a join
+  bool is_cross = false;                  // of a join: it says CROSS
   TokenSpan span = {};
   size_t token = no_token;
   const SyntaxNode* parent = nullptr;
@@ -146,6 +148,8 @@ class SyntaxTree {
 
 /// The token by which columns name a source: its alias, or else its table's name. no_token: it has neither.
 size_t label_of(const SyntaxNode& source);
+/// The token that names the source of a column or a star. no_token: it has none, or is another node.
+size_t qualifier_of(const SyntaxNode& node);
 /// The join before a source; nullptr: it is the first of its FROM.
 const SyntaxNode* join_of(const SyntaxNode& source);
 /// The source of a SELECT that the qualifier of a column means; nullptr: it means something else, such as the changed table.

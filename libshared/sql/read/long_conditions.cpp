@@ -2,6 +2,7 @@
 
 #include <span>
 
+#include "sql/parse/node_search.hpp"
 #include "sql/parse/syntax_tree.hpp"
 
 namespace ddb::sql {
@@ -23,9 +24,8 @@ void group_in_halves(const ParsedStatement& s, std::span<const SyntaxNode* const
 }  // namespace
 
 void balance_conditions(const ParsedStatement& s, Edits& edits) {
-  size_t words = 0;
-  for (size_t i = 0; i < s.tokens.size(); ++i) words += s.is(i, "AND") || s.is(i, "OR") ? 1 : 0;
-  if (words < terms_max) return;
+  if (s.tokens.size() < 2 * terms_max) return;
+  if (!may_have(s, s.all(), NodeKind::conjunction) && !may_have(s, s.all(), NodeKind::disjunction)) return;
   for (const SyntaxNode& node : s.tree().nodes()) {
     const bool names_result = node.parent != nullptr && node.parent->is(NodeKind::result);  // by its text
     if ((node.is(NodeKind::conjunction) || node.is(NodeKind::disjunction)) && !names_result)

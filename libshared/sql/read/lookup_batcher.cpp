@@ -109,7 +109,7 @@ Result<std::optional<SpanCache::Slice>> LookupBatcher::read(Reader& reader, cons
   if (!guesses && !saves_requests) return std::nullopt;
 
   add_selection(lookup, request);
-  const auto fetched = cache_.fetch(reader, std::move(request), plan_.columns.has_value());
+  const auto fetched = cache_.fetch(reader, std::move(request), plan_);
   if (!fetched) return std::unexpected(fetched.error());
   fetched_ += fetched->rows;
   hits_ = 0;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sql/parse/node_search.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/table_query.hpp"
 #include "sql/row/rows.hpp"
@@ -82,7 +83,7 @@ class ConditionReader {
     const auto adds = [&](const SyntaxNode* one) { return add_constant(*one); };
     switch (node.kind) {
       case NodeKind::binary:
-        return equal_nocase(s_.cut(node[1].span), "NULL") && !s_.contains(node.span, "DISTINCT") &&
+        return equal_nocase(s_.cut(node[1].span), "NULL") && !s_.is(node[1].span.first - 1, "FROM") &&
                add(SelectOp::is_null, *column) && negate_if(s_.is(node.token + 1, "NOT"));
       case NodeKind::null_test: return add(SelectOp::is_null, *column) && negate_if(!s_.is(node.token, "ISNULL"));
       case NodeKind::between:
@@ -182,10 +183,8 @@ class Taker {
   std::optional<codec::SelectOrder> take_order_term(const SyntaxNode& term) const {
     const auto column = pushed_column(query_, term[0]);
     if (!column || totals_.table->column(*column)->collation == Collation::nocase) return std::nullopt;
-    const TokenSpan words{term[0].span.last, term.span.last};
-    const bool descending = s_.contains(words, "DESC");
-    const bool nulls_last = s_.contains(words, "NULLS") ? s_.contains(words, "LAST") : descending;
-    return codec::SelectOrder{*column, totals_.table->column(*column)->collation, descending, nulls_last};
+    return codec::SelectOrder{*column, totals_.table->column(*column)->collation, is_descending(s_, term),
+                              has_nulls_last(s_, term)};
   }
 
   /// Values that SQLite takes for equal must be identical, or it would matter which of them shows.

@@ -71,6 +71,7 @@ struct ReadContext {
   std::optional<Error> error;
   Mechanisms mechanisms;
   std::shared_ptr<const PlanHints> hints;  // of the statement in hand; nullptr: none
+  std::function<std::string(const Table&, const ReadPlan&)> label_plan;  // see ReadTables::label_plans()
   bool one_query = false;            // is all of the transaction
   MisleadingForms forms{};           // of the statement in hand
   bool other_values = false;         // it has columns that no read table gives: of the row that it changes, of temporary tables
@@ -78,6 +79,7 @@ struct ReadContext {
   env::LockMode change_mode = env::LockMode::no_key_update;  // by which these are locked (K5)
   env::LockMode locks = env::LockMode::none;                 // so are those of any table
   bool locks_several = false;        // of those: also such as are not read by their key
+  bool is_optimistic = false;        // as ReadTables::be_optimistic()
   RouteLog* log = nullptr;           // of EXPLAIN ROUTE
   TotalsRead* totals = nullptr;      // wanted of its table's rows, in place of them
   std::optional<FirstRead> first;    // for the statement's only cursor, which takes it

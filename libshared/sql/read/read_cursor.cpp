@@ -6,6 +6,7 @@
 
 #include "base/assert.hpp"
 #include "codec/archive.hpp"
+#include "codec/selected_cells.hpp"
 #include "env/span.hpp"
 #include "sql/condition/index_expressions.hpp"
 #include "sql/read/as_of.hpp"
@@ -69,11 +70,12 @@ Result<void> add_first_pages(Reader& reader, std::vector<KeyPiece>& pieces, Tota
   const auto batch = reader.read_batch(request);
   if (!batch) return std::unexpected(batch.error());
   // Totals are merged in key order, so everything after the first incomplete piece is read again.
+  const env::Cells cells = codec::cells_of_selection(totals.select);
   auto piece = pieces.begin();
   auto answer = batch->rows.begin();
   for (const env::SpanResult& result : batch->spans) {
     if (!result.is_read) break;
-    reader.note_read(piece->span());
+    reader.note_read(env::with_cells(piece->span(), cells));
     for (const auto end = answer + result.rows; answer != end; ++answer)
       if (auto merged = totals.groups.merge(*answer); !merged) return merged;
     if (result.rest) {
@@ -395,8 +397,19 @@ Result<Bytes> ReadCursor::order_key(size_t i) {
 /// By their keys, or by what an index's entries said these are.
 Result<std::vector<std::optional<Bytes>>> ReadCursor::read_rows(const std::vector<Bytes>& keys) {
   if (keys.size() != 1) return read_columns(keys);
-  if (for_update()) return one(reader().get_locked(keys.front(), lock_mode()));
-  return one(index_ == nullptr && reads_nothing_else() ? reader().get_now(keys.front()) : reader().get(keys.front()));
+  if (for_update()) {
+    auto row = reader().get_locked(keys.front(), lock_mode());
+    // P12 would only check that the row still exists, and this lock lets others update it.
+    if (row && lock_mode() == env::LockMode::key_share && !reader().knows(keys.front())) {
+      page_->some_columns |= !sorts_ && plan_->cells != env::all_cells;
+      reader().note_read(env::with_cells(env::point_span(keys.front()), sorts_ ? env::all_cells : plan_->cells));
+    }
+    return one(std::move(row));
+  }
+  if (index_ == nullptr && reads_nothing_else()) return one(reader().get_now(keys.front()));
+  if (context_.one_query || sorts_ || plan_->cells == env::all_cells) return one(reader().get(keys.front()));
+  page_->some_columns = true;  // CV3: any other column has to be read again
+  return one(reader().get_cells(keys.front(), plan_->cells));
 }
 
 /// Those that SQLite has said it will use, where it may be spared the others.

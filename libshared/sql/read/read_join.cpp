@@ -139,8 +139,9 @@ Result<bool> ReadCursor::read_batched() {
   const auto key_queries = [this] { return context_.key_queries.of_running(context_.db); };
   const uint64_t before = reader().requests();
   const bool had_error = context_.error.has_value();
+  const bool spares_lock = context_.is_optimistic && index_ != nullptr && context_.locks == env::LockMode::none;
   auto slice = loop().batcher.read(
-      reader(), {pieces_, page_rows_, select_, for_update(), outer, key_queries, context_.cache_resources.work});
+      reader(), {pieces_, page_rows_, select_, for_update() && !spares_lock, outer, key_queries, context_.cache_resources.work});
   if (context_.error && !had_error) return std::unexpected(*context_.error);  // a key query has failed to read
   if (!slice) return std::unexpected(slice.error());
   spent_since(before, loop_->batcher.take_fetched());

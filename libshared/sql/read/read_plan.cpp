@@ -11,6 +11,7 @@
 
 #include "sql/condition/index_expressions.hpp"
 #include "sql/read/row_selection.hpp"
+#include "sql/row/cell_mask.hpp"
 #include "sql/read/selectivity.hpp"
 #include "sql/read/volatile_constraints.hpp"
 #include "sql/row/rows.hpp"
@@ -84,6 +85,7 @@ class PathPlanner {
   ChosenRead answer() && {
     if (plan_.path.kind != KeyPath::Kind::index && !plan_.point) take_filter();
     take_columns();
+    take_cells();
     take_expressions();
     for (size_t i = 0; i < used_.size(); ++i) {
       info_->aConstraintUsage[used_[i]].argvIndex = static_cast<int>(i) + 1;
@@ -335,6 +337,15 @@ class PathPlanner {
       plan_.columns = std::move(used);
   }
 
+  /// The expressions of indexes, which follow "$row", are computed from whole rows.
+  void take_cells() {
+    if (!plan_.columns) return;
+    for (size_t i = table_.columns.size() + 2; i < sort_keys_.first_position(); ++i)
+      if ((info_->colUsed >> std::min<size_t>(i, 63) & 1) != 0) return;
+    plan_.cells = cell_mask(table_, *plan_.columns);
+    for (const FilterTerm& term : plan_.filter) plan_.cells |= cell_mask(table_, {&term.column, 1});
+  }
+
   bool seeks_null() const { return std::ranges::count(plan_.equal, Op::is_null, &KeyTerm::op) > 0; }
 
   double guess_rows() const {
@@ -366,7 +377,7 @@ class PathPlanner {
     }
     if (plan_.narrowing) per_row_ = 1 + costs::lookup;
     if (plan_.path.kind == KeyPath::Kind::index) per_row_ = covers() ? cost_of_entry : 1 + costs::lookup;
-    if (!seeks() && scatters_lookups()) per_row_ += cost_of_scatter;
+    if (!seeks() && (scatters_lookups() || repeats_rows())) per_row_ += cost_of_scatter;
     cost_ = (knows && seeks() ? costs::seek * spans : costs::request) + rows_ * per_row_;
   }
 
@@ -394,6 +405,12 @@ class PathPlanner {
       });
     };
     return plan_.path.kind == KeyPath::Kind::index && is_joined(table_.key_columns().front().column) && !is_joined(parts().front().column);
+  }
+
+  /// The path is an index with all columns. SQLite scans the rows instead, and its programs rely on that order.
+  bool repeats_rows() const {
+    const auto is_part = [&](const Column& column) { return std::ranges::count(parts(), column.id, &KeyColumn::column) > 0; };
+    return table_.has_key_beside_rowid() && std::ranges::all_of(table_.columns, is_part);
   }
 
   /// BI3: nothing but =, and on columns with numeric affinity: TEXT '5' and '5.0' may both equal 5.

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "env/kv.hpp"
 #include "sql/condition/partial_index.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/read/sort_keys.hpp"
@@ -89,6 +90,7 @@ struct ReadPlan {
   std::vector<FilterTerm> filter;    // a row that fails any of these is not asked for; SQLite checks the others again
   std::vector<FilterTerm> checks;    // terms of the key that SQLite does not check again (BI6)
   std::optional<std::vector<uint32_t>> columns;  // ids of those that the statement uses, where that is not all
+  env::Cells cells = env::all_cells;             // of `columns` and `filter` (CV3)
   std::optional<Narrowing> narrowing;  // only on the path of rows
   std::string text;                  // for EXPLAIN QUERY PLAN
 

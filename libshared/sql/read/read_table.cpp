@@ -114,7 +114,7 @@ int read_best_index(sqlite3_vtab* vtab, sqlite3_index_info* info) {
   const ReadContext& context = *table_of(vtab)->context;
   auto [plan, rows] = plan_read({*table.table, table.paths, table_of(vtab)->sort_keys, info, context.forms, context.hints.get()});
   if (plan.key_order && plan.key_order->nulls_apart) plan_nulls_apart(table, plan);
-  info->idxStr = sqlite3_mprintf("%s", PathLabel{plan.text, rows}.text().c_str());
+  info->idxStr = sqlite3_mprintf("%s", (context.label_plan ? context.label_plan(*table.table, plan) : PathLabel{plan.text, rows}.text()).c_str());
   info->needToFreeIdxStr = 1;
   info->idxNum = static_cast<int>(table.intern(std::move(plan)));
   return info->idxStr != nullptr ? SQLITE_OK : SQLITE_NOMEM;
@@ -283,6 +283,7 @@ void ReadTables::reads_for_update(uint64_t table, env::LockMode mode) {
   impl_->context.change_mode = mode;
 }
 void ReadTables::lock_rows(env::LockMode mode) { impl_->context.locks = mode; }
+void ReadTables::be_optimistic(bool on) { impl_->context.is_optimistic = on; }
 void ReadTables::lock_several(bool on) { impl_->context.locks_several = on; }
 
 void ReadTables::reads_for_one_query(bool one) { impl_->context.one_query = one; }
@@ -297,6 +298,7 @@ void ReadTables::expect_other_values(bool any) { impl_->context.other_values = a
 
 void ReadTables::yield_by(std::function<Result<void>()> yield) { impl_->context.cache_resources.yield = std::move(yield); }
 
+void ReadTables::label_plans(std::function<std::string(const Table&, const ReadPlan&)> label) { impl_->context.label_plan = std::move(label); }
 void ReadTables::use_hints(std::shared_ptr<const PlanHints> hints) { impl_->context.hints = std::move(hints); }
 
 Mechanisms& ReadTables::mechanisms() { return impl_->context.mechanisms; }

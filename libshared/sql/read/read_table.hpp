@@ -27,6 +27,7 @@ namespace ddb::sql {
 
 class KeyQueries;
 struct PlanHints;
+struct ReadPlan;
 struct RouteLog;
 struct FirstRead;
 struct TotalsRead;
@@ -77,6 +78,8 @@ class ReadTables {
   void lock_rows(env::LockMode mode);
   /// Of lock_rows(): so are rows that are found otherwise, and all of them stay as they are until the commit (P13).
   void lock_several(bool on);
+  /// K25: a change reads a row together with its index entry, and does not lock it. Between statements only.
+  void be_optimistic(bool on);
 
   /// Whether the next statement is a query, and all of its transaction. Between statements only.
   void reads_for_one_query(bool one);
@@ -93,6 +96,8 @@ class ReadTables {
 
   /// For what SQLite prepares until end_statement(); nullptr: none.
   void use_hints(std::shared_ptr<const PlanHints> hints);
+  /// While SQLite prepares an EXPLAIN: gets each plan that it is offered, and returns a label for that. Empty: plans have their own.
+  void label_plans(std::function<std::string(const Table&, const ReadPlan&)> label);
   /// Those that are on. Changed between statements only.
   Mechanisms& mechanisms();
   KeyQueries& key_queries();

@@ -50,16 +50,18 @@ Bytes SpanCache::row_key(const env::KeyValue& entry) const {
   return Bytes{follow_->row_prefix}.append(codec::row_parts_of_entry(entry.key, entry.value, follow_->index_columns));
 }
 
-Result<SpanCache::Fetched> SpanCache::fetch(Reader& reader, env::BatchRequest request, bool some_columns) {
+Result<SpanCache::Fetched> SpanCache::fetch(Reader& reader, env::BatchRequest request, const ReadPlan& plan) {
   auto batch = reader.read_batch(request);
   if (!batch) return std::unexpected(batch.error());
   drop_if_stale(reader);
   reverse_ = request.reverse;
   follow_ = std::move(request.follow);
+  row_cells_ = plan.cells;
+  span_cells_ = plan.path.kind == KeyPath::Kind::rows ? plan.cells : env::all_cells;
   const auto page = std::make_shared<ReadPage>();
   page->read = std::move(batch->rows);
   page->row_values = std::move(batch->followed);
-  page->some_columns = some_columns;
+  page->some_columns = plan.columns.has_value();
   page->is_batch = true;
   const auto complete = follow_ ? fetch_rows(reader, *page) : page->size();
   if (!complete) return std::unexpected(complete.error());
@@ -68,7 +70,7 @@ Result<SpanCache::Fetched> SpanCache::fetch(Reader& reader, env::BatchRequest re
   for (size_t i = 0, begin = 0; i < request.spans.size() && begin <= *complete; begin += batch->spans[i++].rows) {
     env::SpanResult& result = batch->spans[i];
     if (!result.is_read) continue;
-    auto& [start, end, member] = request.spans[i];
+    auto& [start, end, member, cells] = request.spans[i];
     ++fetched.spans;
     bytes_ += span_entry_overhead + start.size() + end.size();
     entries_.insert_or_assign(
@@ -125,9 +127,10 @@ std::optional<SpanCache::Slice> SpanCache::take(Reader& reader, const KeyPiece& 
   slice.is_first_use = !entry.is_noted;
   if (slice.is_first_use) {
     entry.is_noted = is_whole;
-    if (auto covered = env::covered(span, reverse_, slice.rest); !env::is_empty(covered)) reader.note_read(std::move(covered));
+    if (auto covered = env::covered(span, reverse_, slice.rest); !env::is_empty(covered))
+      reader.note_read(env::with_cells(std::move(covered), span_cells_));
     for (size_t i = slice.begin; follow_ && i < slice.end; ++i)
-      if (slice.page->row_values[i]) reader.note_read(env::point_span(slice.page->row_keys[i]));
+      if (slice.page->row_values[i]) reader.note_read(env::with_cells(env::point_span(slice.page->row_keys[i]), row_cells_));
   }
   if (!reader.own().empty()) add_own_writes(reader, {.span = span, .reverse = reverse_, .rows_max = rows_max}, slice);
   return slice;

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "sql/read/read_page.hpp"
+#include "sql/read/read_plan.hpp"
 
 namespace ddb::sql {
 
@@ -30,8 +31,7 @@ class SpanCache {
   };
 
   /// Requests must agree in `reverse`, `select` and `follow` until clear(). Rows that ranges could not follow cost a further request.
-  /// `some_columns`: as in ReadPage.
-  Result<Fetched> fetch(Reader& reader, env::BatchRequest request, bool some_columns);
+  Result<Fetched> fetch(Reader& reader, env::BatchRequest request, const ReadPlan& plan);
   /// `rows_max`: the page size that is wanted. A span that was cut at half of that or less counts as missing.
   std::optional<Slice> take(Reader& reader, const KeyPiece& piece, uint32_t rows_max);
   /// Whether take() would succeed. Only after a take() or fetch() with no other read since.
@@ -63,6 +63,8 @@ class SpanCache {
   size_t bytes_ = 0;
   bool reverse_ = false;
   std::optional<env::Follow> follow_;
+  env::Cells span_cells_ = env::all_cells;  // CV3: what counts as read of the spans, and of the rows behind their entries
+  env::Cells row_cells_ = env::all_cells;
   uint64_t era_ = 0;  // of the reader
   Timestamp read_ts_;
 };

@@ -5,6 +5,7 @@
 
 #include "codec/archive.hpp"
 #include "sql/read/row_selection.hpp"
+#include "sql/row/cell_mask.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/row/sorter.hpp"
@@ -108,6 +109,7 @@ void TableCache::start_anew(uint64_t generation) {
   generation_ = generation;
   widened_ = false;
   select_ = selection();
+  cells_ = columns_ ? cell_mask(table_, *columns_) : env::all_cells;
   rows_loaded_ = 0;
   resources_.bytes -= std::exchange(bytes_, 0);
   memory_.resize(0);
@@ -314,7 +316,7 @@ Result<std::vector<uint32_t>> TableCache::find(Reader& reader, const KeyPath& pa
 }
 
 void TableCache::note_table(Reader& reader) {
-  if (std::exchange(noted_era_, reader.era()) != reader.era()) reader.note_read(span_);
+  if (std::exchange(noted_era_, reader.era()) != reader.era()) reader.note_read(env::with_cells(span_, cells_));
 }
 
 /// Notes what the look-up would have read without the cache.
@@ -322,9 +324,10 @@ void TableCache::note_found(Reader& reader, const KeyPath& path, const std::vect
                             const std::vector<uint32_t>& found) {
   noted_ += pieces.size() + found.size();
   if (noted_era_ || noted_ > exactly_noted_max || path.kind == KeyPath::Kind::column) return note_table(reader);
-  for (const KeyPiece& piece : pieces) reader.note_read(piece.span());
-  if (path.kind == KeyPath::Kind::rows) return;
-  for (const uint32_t row : found) reader.note_read(env::point_span((*rows_)[row].key));
+  const bool are_rows = path.kind == KeyPath::Kind::rows;
+  for (const KeyPiece& piece : pieces) reader.note_read(env::with_cells(piece.span(), are_rows ? cells_ : env::all_cells));
+  if (are_rows) return;
+  for (const uint32_t row : found) reader.note_read(env::with_cells(env::point_span((*rows_)[row].key), cells_));
 }
 
 Result<std::vector<uint32_t>> TableCache::find_sorted(const KeyPath& path, const std::vector<KeyPiece>& pieces) {

@@ -94,6 +94,7 @@ class TableCache {
   std::optional<std::vector<uint32_t>> columns_{std::in_place};  // wanted, ascending; nullopt: all
   bool widened_ = false;                                         // since rows_ were asked for
   Bytes select_;                                                 // of rows_
+  env::Cells cells_ = env::all_cells;                            // of select_ (CV3)
   std::shared_ptr<Rows> rows_ = std::make_shared<Rows>();
   std::optional<env::KeySpan> rest_;  // what is still to be loaded
   bool started_ = false;

@@ -40,7 +40,7 @@ Result<int64_t> rowid_of_parts(BytesView parts) {
 void add_spans_of(const TextQuery& query, BytesView prefix, std::vector<KeyPiece>& to) {
   for (const QueryPhrase& phrase : query.phrases) {
     for (const QueryTerm& term : phrase.terms) {
-      auto [start, end, member] =
+      auto [start, end, member, cells] =
           term.prefix ? tokens_beginning(prefix, term.token) : span_of_prefix(token_prefix(prefix, term.token));
       to.push_back({std::move(start), std::move(end)});
     }

@@ -4,6 +4,7 @@
 
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/parse/text_definition.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 
@@ -33,9 +34,9 @@ std::optional<ModuleTable> find_module_table(const Schema& schema, std::string_v
 }
 
 std::optional<Error> written_virtual_table(const ParsedStatement& s) {
-  for (size_t i = 0; i < s.tokens.size(); ++i) {
-    if (s.tokens[i].kind != TokenKind::string) continue;
-    const std::string text = s.name(i);
+  for (const SyntaxNode& node : s.tree().nodes()) {
+    if (!node.is(NodeKind::literal) || s.tokens[node.token].kind != TokenKind::string) continue;
+    const std::string text = s.name(node.token);
     if (auto error = virtual_table(parse_statement(text))) return error;
     if (const auto table = parse_text_definition(text))
       return Error{Code::refused, "a full-text table cannot be written into sqlite_schema: " + table->name,

@@ -30,6 +30,7 @@ std::optional<Scalar> carried_over(const Scalar& condition, const Scalar& equali
   const Scalar &left = equality.arguments[0], &right = equality.arguments[1];
   if (*restriction->subject != left && *restriction->subject != right) return std::nullopt;
   Scalar carried = condition;
+  carried.is_derived = true;
   *std::ranges::find(carried.arguments, *restriction->subject) = *restriction->subject == left ? right : left;
   return carried;
 }
@@ -57,6 +58,7 @@ bool reads_any(const Scalar& scalar, std::span<const ColumnId> columns) {
 void substitute(Scalar& scalar, const std::function<std::optional<Scalar>(const Scalar&)>& replacement) {
   if (auto replaced = replacement(scalar)) {
     replaced->traits = scalar.traits;
+    replaced->is_derived = scalar.is_derived;
     scalar = *std::move(replaced);
     return;
   }
@@ -90,7 +92,7 @@ void add_conjuncts(const Scalar& condition, Conditions& conditions) {
   const Conditions candidates = arms.front();
   for (const Scalar& factor : candidates) {
     if (std::ranges::any_of(arms, [&](const Conditions& arm) { return std::ranges::count(arm, factor) == 0; })) continue;
-    conditions.push_back(factor);
+    conditions.emplace_back(factor).is_derived = true;
     for (Conditions& arm : arms) std::erase(arm, factor);
   }
   Conditions rest;
@@ -110,7 +112,9 @@ std::optional<Scalar> implied_for(const Scalar& condition, std::span<const Colum
     else if (condition.is(Op::logical_or)) return std::nullopt;
   }
   if (operands.empty()) return std::nullopt;
-  return connected_by(condition.op, std::move(operands));
+  Scalar implied = connected_by(condition.op, std::move(operands));
+  implied.is_derived = true;
+  return implied;
 }
 
 void propagate_constants(const Conditions& known, Conditions& conditions) {

@@ -4,6 +4,8 @@
 #include <vector>
 
 #include "sql/read/read_plan.hpp"
+#include "sql/report/order_checks.hpp"
+#include "sql/report/subqueries.hpp"
 
 namespace ddb::sql::report {
 
@@ -44,6 +46,12 @@ bool may_be_indexed(Planning& planning, const optimize::SourceColumn& column) {
   return !output.column || output.select != select || may_be_indexed(planning, *output.column);
 }
 
+std::vector<const SyntaxNode*> conditions_of(const SyntaxNode& reader) {
+  std::vector<const SyntaxNode*> clauses = find_nodes(reader, NodeKind::on, false);
+  if (const SyntaxNode* const where = reader.child(NodeKind::where)) clauses.push_back(where);
+  return clauses;
+}
+
 /// True if the reader has a condition on such columns of the source alone.
 bool restricts_source(Planning& planning, const optimize::Source& source) {
   const SyntaxNode& reader = planning.names.select_of(*source.block);
@@ -51,9 +59,7 @@ bool restricts_source(Planning& planning, const optimize::Source& source) {
     const auto column = planning.names.resolve_name(*name).column;
     return !column || (column->source == &source && may_be_indexed(planning, *column));
   };
-  std::vector<const SyntaxNode*> clauses = find_nodes(reader, NodeKind::on, false);
-  if (const SyntaxNode* const where = reader.child(NodeKind::where)) clauses.push_back(where);
-  for (const SyntaxNode* const clause : clauses)
+  for (const SyntaxNode* const clause : conditions_of(reader))
     for (const SyntaxNode* const condition : (*clause)[0].operands(NodeKind::conjunction))
       if (const auto names = find_nodes(*condition, NodeKind::column, false);
           !names.empty() && std::ranges::all_of(names, may_move))
@@ -85,6 +91,67 @@ bool may_be_read_in_part(Planning& planning, const SyntaxNode& select) {
   if (has_groups && block.group_by.empty()) return false;
   if (!block.limit.empty() && planning.rewrite.estimator.limit_of(block)) return false;
   return is_demand_partial(planning, select, !has_groups && !block.distinct && !planning.names.has_windows(select));
+}
+
+bool is_read_in_order(Planning& planning, const SyntaxNode& select) {
+  NameResolver& names = planning.names;
+  const SyntaxNode& query = *select.parent;
+  if (names.block_of(select).compound && query.child(NodeKind::limit) != nullptr) return true;
+  if (query.parent == nullptr) return false;
+  const auto readers = readers_of(planning, query);
+  if (readers.empty()) return subquery_of(*query.parent->parent) != query.parent;
+  return std::ranges::any_of(readers, [&](const optimize::Source* source) {
+    if (std::ranges::count(planning.leaves, source) > 0) return false;
+    const optimize::Block& block = *source->block;
+    const SyntaxNode& reader = names.select_of(block);
+    const bool may_recur = reader.span.last <= query.span.last && query.parent->is(NodeKind::common_table);
+    // SQLite would test the reader's conditions before the SELECT's joins.
+    const bool merges = (!block.where.empty() || block.sources.size() > 1) && !names.has_windows(select);
+    return may_recur || merges || block.distinct || !block.limit.empty() || names.has_groups(reader) ||
+           names.has_windows(reader) || is_read_in_order(planning, reader);
+  });
+}
+
+bool is_joined_in_order(Planning& planning, const SyntaxNode& select) {
+  return std::ranges::any_of(readers_of(planning, *select.parent), [&](const optimize::Source* source) {
+    const optimize::Block& block = *source->block;
+    if (block.sources.size() == 1 || std::ranges::count(planning.leaves, source) > 0) return false;
+    const auto shows_order = [&](const SyntaxNode* call) {
+      return planning.names.is_aggregate(*call) && !ignores_order(planning.rewrite.s, *call);
+    };
+    return (!block.limit.empty() && block.order.empty()) ||
+           std::ranges::any_of(find_nodes(*planning.names.select_of(block).parent, NodeKind::call, false),
+                               [&](const SyntaxNode* call) {
+                                 return select_around(*call) == &planning.names.select_of(block) && shows_order(call);
+                               });
+  });
+}
+
+bool has_fragile_reader(Planning& planning, const SyntaxNode& select) {
+  NameResolver& names = planning.names;
+  const auto can_fail = [&](const SyntaxNode* call) {
+    return !never_fails(to_lower(planning.rewrite.s.name(call->token))) && !find_nodes(*call, NodeKind::column).empty();
+  };
+  // A join in parentheses is not among the readers.
+  for (const SyntaxNode* around = select.parent; around != nullptr; around = around->parent)
+    if (around->is(NodeKind::nested_join) &&
+        std::ranges::any_of(find_nodes(*planning.rewrite.s.tree().root(), NodeKind::call), can_fail))
+      return true;
+  const auto is_aggregate = [&](const SyntaxNode* call) { return names.is_aggregate(*call); };
+  for (const optimize::Source* const source : readers_of(planning, *select.parent)) {
+    const auto may_move_down = [&](const SyntaxNode* name) {
+      const auto column = names.resolve_name(*name).column;
+      if (!column || column->source != source || names.has_windows(select)) return false;
+      const SyntaxNode* const output =
+          names.block_of(select).compound ? nullptr : output_behind(planning, *column, select).expression;
+      return output == nullptr || std::ranges::none_of(find_nodes(*output, NodeKind::call), is_aggregate);
+    };
+    const bool is_joined = source->block->sources.size() > 1 && std::ranges::count(planning.leaves, source) == 0;
+    for (const SyntaxNode* const clause : conditions_of(names.select_of(*source->block)))
+      for (const SyntaxNode* const call : find_nodes(*clause, NodeKind::call))
+        if (can_fail(call) && (is_joined || std::ranges::all_of(find_nodes(*call, NodeKind::column), may_move_down))) return true;
+  }
+  return false;
 }
 
 const SyntaxNode* window_of_first_ranks(Planning& planning, const SyntaxNode& select) {

@@ -29,8 +29,12 @@ class EarlyAggregation {
  public:
   EarlyAggregation(Operator& top, Cardinality& cardinality) : top_{top}, cardinality_{cardinality} {}
 
-  bool run(double rows_min) && {
-    if (!find_scan()) return false;
+  bool run(double rows_min, bool has_policies) && {
+    const auto may_be_policy = [](const Operator* one) {
+      const auto* const join = std::get_if<Join>(&one->action);
+      return join == nullptr || !returns_right_rows(*join);
+    };
+    if (!find_scan() || (has_policies && std::ranges::any_of(path_, may_be_policy))) return false;  // SE14
     if (auto* const aggregate = std::get_if<Aggregate>(&top_.action)) {
       if (path_.empty() && std::ranges::none_of(scalars_of(top_), &Scalar::needs_gateway)) return false;
       for (Aggregate::Call& call : aggregate->calls)
@@ -104,11 +108,11 @@ class EarlyAggregation {
 
 }  // namespace
 
-void aggregate_early(Operator& tree, Cardinality& cardinality, double rows_min) {
-  for (Operator& input : tree.inputs) aggregate_early(input, cardinality, rows_min);
+void aggregate_early(Operator& tree, Cardinality& cardinality, double rows_min, bool has_policies) {
+  for (Operator& input : tree.inputs) aggregate_early(input, cardinality, rows_min, has_policies);
   const auto* const join = std::get_if<Join>(&tree.action);
   if (join != nullptr ? returns_right_rows(*join) : !std::holds_alternative<Aggregate>(tree.action)) return;
-  if (Operator edited = tree; EarlyAggregation{edited, cardinality}.run(rows_min)) tree = std::move(edited);
+  if (Operator edited = tree; EarlyAggregation{edited, cardinality}.run(rows_min, has_policies)) tree = std::move(edited);
 }
 
 }  // namespace ddb::sql::report

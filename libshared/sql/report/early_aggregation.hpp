@@ -9,6 +9,6 @@
 namespace ddb::sql::report {
 
 /// Does so wherever a group is expected to have at least `rows_min` rows. The right side of EXISTS likewise loses its duplicates.
-void aggregate_early(Operator& tree, Cardinality& cardinality, double rows_min);
+void aggregate_early(Operator& tree, Cardinality& cardinality, double rows_min, bool has_policies);
 
 }  // namespace ddb::sql::report

@@ -20,7 +20,8 @@ struct OperatorName {
   std::string operator()(const Project&) const { return "project"; }
   std::string operator()(const Aggregate& aggregate) const { return aggregate.calls.empty() ? "distinct" : "aggregate"; }
   std::string operator()(const Append&) const { return "append"; }
-  std::string operator()(const TopN&) const { return "top N"; }
+  std::string operator()(const OrderCheck&) const { return "check for ties"; }
+  std::string operator()(const TopN& top) const { return top.count.value ? "sort" : "top N"; }
   std::string operator()(const Join& join) const {
     constexpr std::array kinds{"inner", "left", "semi", "anti", "mark"};
     return fmt::format("{} hash join, builds {}", kinds.at(std::to_underlying(join.kind)), join.builds_left ? "first" : "second");
@@ -53,7 +54,14 @@ void explain_operator(const Operator& one, const Operator* consumer, size_t dept
 
 void explain(const Report& report, const RowCounts& counts, RouteLog& log) {
   log.batches.clear();
-  for (const Step& step : report.steps) explain_operator(step.root, nullptr, 0, counts, log);
+  for (const Step& step : report.steps) {
+    explain_operator(step.root, nullptr, 0, counts, log);
+    for (const Operator& check : step.checks) {
+      const size_t root = log.batches.size();
+      explain_operator(check, nullptr, 0, counts, log);
+      log.batches[root].name = "check for errors";
+    }
+  }
   log.unbatched = report.refusals;
 }
 

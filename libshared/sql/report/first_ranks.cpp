@@ -4,7 +4,6 @@
 
 #include "sql/report/demand.hpp"
 #include "sql/report/grouping.hpp"
-#include "sql/report/operator_tree.hpp"
 
 namespace ddb::sql::report {
 
@@ -40,9 +39,7 @@ void drop_later_ranks(Scope& scope) {
     join.conditions.push_back(kernel_scalar(descending ? Op::less : Op::greater, {*own, column_scalar(best)}, collation));
     break;  // the bounds of a frame may follow
   }
-  // Sums that are computed twice may differ (FR7).
-  if (auto extremes = partitions.build(); extremes && !adds_joined_floats(*extremes))
-    scope.graph().dependents.push_back({*std::move(extremes), std::move(join)});
+  if (auto extremes = partitions.build()) scope.graph().dependents.push_back({*std::move(extremes), std::move(join)});
 }
 
 }  // namespace ddb::sql::report

@@ -36,6 +36,7 @@ Planned<void> Grouping::bind() {
 
 Scalar Grouping::add_key(Scalar key) {
   const Computed& added = aggregate_.keys.emplace_back(planning_.cardinality.add_computed(std::move(key)));
+  planning_.checks.add_definition(added);
   return column_scalar(added.id, added.value.traits);
 }
 
@@ -82,7 +83,8 @@ std::optional<Compiled> Grouping::join_correlated(const SyntaxNode& subquery) {
     if (const auto outer = match(*column); outer && !*outer) return std::nullopt;
   const Compiled value = scope_.compile(subquery);
   if (!value) return std::nullopt;
-  return column_scalar(add_call({.function = AggregateFunction::first, .argument = *value}), value->traits);
+  return column_scalar(add_call({.function = AggregateFunction::first, .argument = *value, .is_determined = true}),
+                       value->traits);
 }
 
 Compiled Grouping::compile(const SyntaxNode& expression) {
@@ -101,7 +103,9 @@ Compiled Grouping::value_of(const optimize::SourceColumn& column) {
   }
   if (aggregate_.keys.empty() || !is_of_first_row)
     return std::unexpected(fmt::format("{} is neither grouped nor aggregated", column.name));
-  return column_scalar(add_call({.function = AggregateFunction::first, .argument = *value}), value->traits);
+  return column_scalar(
+      add_call({.function = AggregateFunction::first, .argument = *value, .is_determined = is_determined(*column.source)}),
+      value->traits);
 }
 
 /// True if each group has one row of the source at most.
@@ -121,13 +125,16 @@ Compiled Grouping::sole_value(const SyntaxNode& expression) {
   Compiled value = scope_.compile(expression);
   if (!value) return value;
   const Scalar has_one_row = kernel_scalar(batch::Op::fit_bits, {column_scalar(add_call({}))}, bits_of_one);
-  const Scalar first = column_scalar(add_call({.function = AggregateFunction::first, .argument = *value}));
+  const Scalar first = column_scalar(add_call({.function = AggregateFunction::first, .argument = *value, .is_determined = true}));
   return with_form(kernel_scalar(batch::Op::choose, {has_one_row, first, literal_scalar({})}), value->traits.form);
 }
 
-Planned<Operator> Grouping::build() {
+Planned<Operator> Grouping::build(const Conditions& having) {
   auto tree = order_joins(std::exchange(scope_.graph(), {}), planning_.cardinality);
-  if (tree) add_aggregate(*tree, aggregate_, planning_.cardinality);
+  if (!tree) return tree;
+  add_aggregate(*tree, aggregate_, planning_.cardinality);
+  const ErrorChecks::Input groups{.rows = &*tree, .fence = Filter::Fence::derived};
+  if (const auto checked = planning_.checks.add_clause(having, {&groups, 1}); !checked) return std::unexpected(checked.error());
   return tree;
 }
 

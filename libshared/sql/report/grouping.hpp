@@ -30,7 +30,8 @@ class Grouping {
   Compiled sole_value(const SyntaxNode& expression);
 
   /// Joins the scope's graph, which it takes, and aggregates its rows. Nothing can be compiled afterwards.
-  Planned<Operator> build();
+  /// `having` is checked for errors (RP9), but left to the caller to apply.
+  Planned<Operator> build(const Conditions& having = {});
 
  private:
   const Computed* find_key(const Scalar& value) const;

@@ -30,7 +30,8 @@ void choose_side(Join& join, Operator& left, Operator& right, const Cardinality&
   const double built_rows = std::min(left.rows, right.rows);
   for (Join::Key& key : join.keys) {
     const Scalar& built = join.builds_left ? key.left : key.right;
-    const Scalar& probing = join.builds_left ? key.right : key.left;
+    Scalar probing = join.builds_left ? key.right : key.left;
+    probing.is_derived = true;
     const double values = cardinality.distinct(built);
     const double share = std::min(built_rows, values) / std::max(cardinality.distinct(probing), values);
     if (share > filter_share_max || probing.needs_gateway()) continue;

@@ -126,8 +126,8 @@ KernelBody* built_in_kernel(std::string_view name) {
 }
 
 std::optional<Scalar> real_average_kernel(const KernelCall& call) {
-  return kernel_scalar(Op::divide,
-                       {call.aggregate(AggregateFunction::real_sum, call[0]), call.aggregate(AggregateFunction::count, call[0])});
+  return as_total(kernel_scalar(
+      Op::divide, {call.aggregate(AggregateFunction::real_sum, call[0]), call.aggregate(AggregateFunction::count, call[0])}));
 }
 
 std::optional<Scalar> substring_kernel(const KernelCall& call) {

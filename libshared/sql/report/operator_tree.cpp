@@ -13,9 +13,31 @@ void put_on_top(Operator& tree, decltype(Operator::action) action) {
   tree = std::move(top);
 }
 
-/// False if the key may put values into one group that an expression can tell apart, such as 'a' and 'A', or 1 and 1.0.
-bool groups_identical_values(const Scalar& key) {
-  return is_column(key) && key.collation() == Collation::binary && key.traits.affinity.value_or(Affinity::blob) != Affinity::blob;
+bool has_subquery(const Scalar& scalar) {
+  return (scalar.kind == Scalar::Kind::constant && !scalar.is_plain && !scalar.value) ||
+         std::ranges::any_of(scalar.arguments, has_subquery);
+}
+
+bool only_compares(const Scalar& scalar) {
+  if (is_column(scalar) || scalar.is_constant()) return true;
+  return scalar.kind == Scalar::Kind::kernel && scalar.op <= batch::Op::greater_equal &&
+         std::ranges::all_of(scalar.arguments, only_compares);
+}
+
+bool passes_fence(const Scalar& test, Filter::Fence fence) {
+  if (fence == Filter::Fence::functions) return only_compares(test);
+  return fence == Filter::Fence::none || (fence == Filter::Fence::derived && !test.is_derived && !has_subquery(test));
+}
+
+/// A constant that is no literal may fail as well, but does so for any rows.
+bool has_computed_constant(const Scalar& scalar) {
+  return scalar.is_constant() ? !scalar.value : std::ranges::any_of(scalar.arguments, has_computed_constant);
+}
+
+bool can_fail_for_rows(Operator& one) {
+  const auto* const aggregate = std::get_if<Aggregate>(&one.action);
+  return std::ranges::any_of(scalars_of(one), &Scalar::can_fail) ||
+         (aggregate != nullptr && std::ranges::any_of(aggregate->calls, &AggregateCall::can_overflow, &Aggregate::Call::call));
 }
 
 KeyBounds key_bounds_of(const Scan& scan, const Cardinality& cardinality) {
@@ -85,6 +107,18 @@ void add_top(Operator& tree, TopN top, double rows) {
   tree.rows = std::min(tree.rows, rows);
 }
 
+void add_order_check(Operator& tree, Aggregate aggregate) { put_on_top(tree, OrderCheck{std::move(aggregate)}); }
+
+void add_fence(Operator& tree, Filter::Fence fence, std::span<const Scalar> computed) {
+  Filter filter{.fence = fence};
+  for (const Scalar& value : computed) filter.conditions.push_back(always_true(value));
+  put_on_top(tree, std::move(filter));
+}
+
+Scalar always_true(const Scalar& computed) {
+  return kernel_scalar(batch::Op::greater_equal, {kernel_scalar(batch::Op::is_null, {computed}), integer_scalar(0)});
+}
+
 void add_condition(Operator& tree, Scalar condition, Cardinality& cardinality) {
   if (auto* const scan = std::get_if<Scan>(&tree.action); scan != nullptr && !condition.needs_gateway()) {
     add_scan_condition(*scan, std::move(condition), cardinality);
@@ -105,14 +139,16 @@ Operator* descend(Operator& tree, Scalar& scalar) {
   if (tree.inputs.empty() || std::holds_alternative<TopN>(tree.action) || std::holds_alternative<Append>(tree.action))
     return nullptr;
   Operator& first = tree.inputs.front();
-  if (std::holds_alternative<Filter>(tree.action)) {  // a second filter below it would run before its guards
+  if (const auto* const filter = std::get_if<Filter>(&tree.action)) {  // a second filter below it would run before its guards
+    if (!passes_fence(scalar, filter->fence)) return nullptr;
     Scalar trial = scalar;
     return std::holds_alternative<Scan>(first.action) || descend(first, trial) != nullptr ? &first : nullptr;
   }
   if (const auto* const aggregate = std::get_if<Aggregate>(&tree.action)) {
+    if (!passes_fence(scalar, Filter::Fence::derived) && can_fail_for_rows(tree)) return nullptr;
     std::vector<ColumnId> exact_keys;
     for (const Computed& key : aggregate->keys)
-      if (groups_identical_values(key.value)) exact_keys.push_back(key.id);
+      if (is_column(key.value) && groups_identical_values(key.value)) exact_keys.push_back(key.id);
     if (exact_keys.empty() || !reads_only(scalar, exact_keys)) return nullptr;
     substitute(scalar, [&](const Scalar& part) -> std::optional<Scalar> {
       if (!is_column(part)) return std::nullopt;
@@ -130,20 +166,23 @@ bool has_join(const Operator& tree) {
   return std::holds_alternative<Join>(tree.action) || std::ranges::any_of(tree.inputs, has_join);
 }
 
-bool adds_joined_floats(const Operator& tree) {
-  const auto adds_floats = [](const Aggregate::Call& one) {
-    using batch::AggregateFunction;
-    const AggregateFunction function = one.call.function;
-    return function >= AggregateFunction::sum && function <= AggregateFunction::real_sum &&
-           one.call.argument->traits.form != Form::integer;
-  };
-  const auto* const aggregate = std::get_if<Aggregate>(&tree.action);
-  return (aggregate != nullptr && std::ranges::any_of(aggregate->calls, adds_floats) && has_join(tree)) ||
-         std::ranges::any_of(tree.inputs, adds_joined_floats);
+bool can_fail(const Operator& tree) {
+  Operator own{.action = tree.action};
+  return std::holds_alternative<Subquery>(tree.action) || can_fail_for_rows(own) ||
+         std::ranges::any_of(scalars_of(own), [](const Scalar* one) { return has_computed_constant(*one); }) ||
+         std::ranges::any_of(tree.inputs, can_fail);
+}
+
+bool groups_identical_values(const Scalar& key) {
+  if (key.collation() != Collation::binary) return false;
+  // A REAL column has two zeros.
+  const Affinity affinity = key.traits.affinity.value_or(Affinity::blob);
+  return is_column(key) ? affinity != Affinity::blob && affinity != Affinity::real : is_text(key.traits.form);
 }
 
 std::vector<Scalar*> scalars_of(Operator& tree) {
   std::vector<Scalar*> scalars;
+  auto* const check = std::get_if<OrderCheck>(&tree.action);
   const auto add_all = [&](Conditions& conditions) {
     for (Scalar& condition : conditions) scalars.push_back(&condition);
   };
@@ -160,7 +199,7 @@ std::vector<Scalar*> scalars_of(Operator& tree) {
       scalars.push_back(&key.left);
       scalars.push_back(&key.right);
     }
-  } else if (auto* const aggregate = std::get_if<Aggregate>(&tree.action)) {
+  } else if (auto* const aggregate = check != nullptr ? &check->aggregate : std::get_if<Aggregate>(&tree.action)) {
     for (Computed& key : aggregate->keys) scalars.push_back(&key.value);
     for (Aggregate::Call& call : aggregate->calls)
       for (Scalar* const part : scalars_of(call.call)) scalars.push_back(part);

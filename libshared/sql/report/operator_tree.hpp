@@ -12,6 +12,12 @@ void add_projection(Operator& tree, std::vector<Computed> columns);
 void add_aggregate(Operator& tree, Aggregate aggregate, const Cardinality& cardinality);
 void add_join(Operator& tree, Join join, Operator right, Cardinality& cardinality);
 void add_top(Operator& tree, TopN top, double rows);
+void add_order_check(Operator& tree, Aggregate aggregate);
+/// The filter drops no row, but computes these values for each.
+void add_fence(Operator& tree, Filter::Fence fence, std::span<const Scalar> computed = {});
+
+/// A condition that serves only to compute a value, and so to meet its errors.
+Scalar always_true(const Scalar& computed);
 
 /// Applies the condition as far down in the tree as it can.
 void add_condition(Operator& tree, Scalar condition, Cardinality& cardinality);
@@ -21,8 +27,10 @@ Operator* descend(Operator& tree, Scalar& scalar);
 
 inline bool returns_right_rows(const Join& join) { return join.kind == JoinKind::inner || join.kind == JoinKind::left; }
 bool has_join(const Operator& tree);
-/// True if the tree may add up floats in an order that depends on the plan.
-bool adds_joined_floats(const Operator& tree);
+/// True if running the tree may raise an error of SQL.
+bool can_fail(const Operator& tree);
+/// False if the key may put values into one group that an expression can tell apart, such as 'a' and 'A', or 1 and 1.0.
+bool groups_identical_values(const Scalar& key);
 /// Returns all expressions that the operator itself evaluates for its rows.
 std::vector<Scalar*> scalars_of(Operator& tree);
 /// Sets the columns of a filter or a join from those of its inputs.

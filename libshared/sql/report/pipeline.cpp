@@ -10,6 +10,7 @@
 #include "codec/row.hpp"
 #include "env/yield.hpp"
 #include "sql/fragment/fragment_output.hpp"
+#include "sql/report/operator_tree.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::sql::report {
@@ -111,6 +112,10 @@ Pipeline::Pipeline(Context context)
       scalars_{context_.db, context_.parameters, [this](const std::string& sql) { return first_column(sql); }} {}
 
 Result<void> Pipeline::run_step(const Step& step, FragmentOutput& output) {
+  for (const Scalar& constant : step.constants)
+    if (const auto value = scalars_.value_of(constant); !value) return std::unexpected(value.error());
+  for (const Operator& check : step.checks)
+    if (auto done = run(check, [](const batch::Chunk&) { return Result<void>{}; }); !done) return done;
   return run(step.root, [&](const batch::Chunk& chunk) { return append_as_rows(chunk, output); });
 }
 
@@ -192,7 +197,7 @@ Result<void> Pipeline::run(const Operator& one, const Join& join, const ChunkSin
   table->finish_build();
   memory.resize(table->memory_bytes());
   if (table->ignores_unmatched_probes()) {
-    if (is_empty) return table->finish(sink);
+    if (is_empty && !can_fail(one.inputs[join.builds_left ? 1 : 0])) return table->finish(sink);
     for (size_t i = 0; i < join.keys.size(); ++i)
       if (const auto& number = join.keys[i].filter) built_keys_[*number] = {table->built_keys(i), table->key_filter(i)};
   }
@@ -260,6 +265,24 @@ Result<void> Pipeline::run(const Operator& one, const Append&, const ChunkSink& 
   return {};
 }
 
+Result<void> Pipeline::run(const Operator& one, const OrderCheck& check, const ChunkSink& sink) {
+  const Operator& input = one.inputs.front();
+  batch::Program program;
+  const auto aggregation = lower(check.aggregate, input.columns, program);
+  if (!aggregation) return std::unexpected(aggregation.error());
+  auto evaluator = batch::Evaluator::open(std::move(program), input.columns.size(), scalars_.hook());
+  if (!evaluator) return std::unexpected(evaluator.error());
+  const auto groups = std::make_unique<batch::HashAggregate>(*aggregation);
+  const std::vector<uint32_t> positions = positions_in(input.columns, one.columns);
+  MemoryReservation memory{MemoryUse::sort};
+  auto done = run(input, [&](const batch::Chunk& chunk) {
+    auto added = groups->add(*evaluator, chunk, batch::all_rows(chunk.size));
+    if (added) added = reserve_for_operator(memory, groups->memory_bytes());
+    return added ? sink(columns_at(chunk, positions)) : added;
+  });
+  return done && !groups->finish() ? batch::decline(batch::depends_on_order) : done;
+}
+
 /// Runs the input, and passes on a column for each value.
 Result<void> Pipeline::compute(const Operator& input, const std::vector<Scalar>& values, const ChunkSink& sink) {
   if (values == column_scalars(input.columns)) return run(input, sink);
@@ -297,7 +320,9 @@ Result<batch::Aggregation> Pipeline::lower(const Aggregate& aggregate, ScalarRun
   for (const Computed& key : aggregate.keys) {
     const auto expression = scalars_.lower(key.value, layout, program);
     if (!expression) return std::unexpected(expression.error());
-    aggregation.keys.push_back({*expression, {key.value.collation(), aggregate.separates_reals}});
+    aggregation.keys.push_back({*expression,
+                                {key.value.collation(), aggregate.separates_reals},
+                                aggregate.any_order && !groups_identical_values(key.value)});
   }
   for (const Aggregate::Call& call : aggregate.calls) {
     const auto lowered = scalars_.lower(call.call, layout, program);

@@ -56,6 +56,7 @@ class Pipeline {
   Result<void> run(const Operator& one, const Aggregate& aggregate, const ChunkSink& sink);
   Result<void> run(const Operator& one, const TopN& top, const ChunkSink& sink);
   Result<void> run(const Operator& one, const Append& append, const ChunkSink& sink);
+  Result<void> run(const Operator& one, const OrderCheck& check, const ChunkSink& sink);
 
   Result<void> compute(const Operator& input, const std::vector<Scalar>& values, const ChunkSink& sink);
   Result<void> compute_in_nodes(TableScan& scan, const std::vector<Scalar>& values, const ChunkSink& sink);

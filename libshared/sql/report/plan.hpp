@@ -55,7 +55,16 @@ struct Subquery {
 
 /// Keeps the rows for which all conditions are true.
 struct Filter {
+  /// Which tests must not move below it (RP3).
+  enum class Fence : uint8_t {
+    none,
+    functions,  // all but comparisons of columns and constants
+    derived,    // those that SQLite would not move into a subquery
+    all,
+  };
+
   std::vector<Scalar> conditions{};
+  Fence fence = Fence::none;
 };
 
 /// Adds columns to those of its input.
@@ -92,6 +101,12 @@ struct Aggregate {
   std::vector<Computed> keys{};
   std::vector<Call> calls{};
   bool separates_reals = false;  // 1 and 1.0 are different keys, because functions are yet to be applied to them
+  bool any_order = false;        // it declines a group whose keys are equal but not identical
+};
+
+/// Passes its rows on. It also aggregates them, only to decline if their order could change the answer (RP8).
+struct OrderCheck {
+  Aggregate aggregate{};
 };
 
 /// The first rows of an order. Among equal rows, the earlier ones of the input win, and stay in their order.
@@ -111,7 +126,7 @@ struct Append {};
 
 /// The nodes run an Aggregate, a TopN or a Project whose input is a Scan, if they can evaluate its expressions.
 struct Operator {
-  std::variant<Scan, Subquery, Filter, Project, Join, Aggregate, TopN, Append> action{};
+  std::variant<Scan, Subquery, Filter, Project, Join, Aggregate, TopN, Append, OrderCheck> action{};
   std::vector<Operator> inputs{};   // of a join: left and right
   std::vector<ColumnId> columns{};  // that it passes on: only those that are read later, so there may be none
   double rows = 0;                  // estimated
@@ -120,9 +135,11 @@ struct Operator {
 /// The part of one SELECT that runs in batches.
 struct Step {
   Operator root{};
-  std::string output{};   // the name of the table from which SQLite reads root.columns
-  std::string columns{};  // of that table, as CREATE TABLE has them; at least one
-  bool streams = false;   // without it, a cursor would compute only the rows that are fetched
+  std::string output{};             // the name of the table from which SQLite reads root.columns
+  std::string columns{};            // of that table, as CREATE TABLE has them; at least one
+  bool streams = false;             // without it, a cursor would compute only the rows that are fetched
+  std::vector<Operator> checks{};   // they run first, only to decline where the query might fail by rows (RP9)
+  std::vector<Scalar> constants{};  // likewise
 };
 
 struct Report {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "sql/optimize/long_reads.hpp"
@@ -36,7 +37,9 @@ class StatementPlanner {
                   .names = NameResolver{rewrite},
                   .compiler = ScalarCompiler{rewrite, options.context},
                   .cardinality = Cardinality{rewrite.constants, statistics},
+                  .loops = options.loops,
                   .weighs_costs = options.weighs_costs,
+                  .has_policies = options.has_policies,
                   .detach = [this](const std::string& head, const SyntaxNode& node) { return detach(head, node); }} {}
 
   Planned<Report> run() && {
@@ -89,11 +92,18 @@ class StatementPlanner {
   }
 
   void add_step(const SyntaxNode& select) {
+    const size_t steps = report_.steps.size(), leaves = planning_.leaves.size();
+    auto earlier = std::tuple{visited_, replacements_, report_.refusals};
     auto planned = plan_select(planning_, select, fmt::format("{}{}", options_.output, attempts_++));
     if (planned) {
       report_.steps.push_back(std::move(planned->step));
       replacements_.merge(planned->replacements);
       return;
+    }
+    if (planning_.leaves.size() > leaves) {  // they were planned for a reader that takes their rows in any order
+      planning_.leaves.resize(leaves);
+      report_.steps.resize(steps);
+      std::tie(visited_, replacements_, report_.refusals) = std::move(earlier);
     }
     const auto is_large = [&](const optimize::Source& source) {
       return source.table != nullptr && planning_.cardinality.rows(*source.table) >= optimize::long_read_rows;

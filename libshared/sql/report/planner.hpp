@@ -6,6 +6,7 @@
 
 #include "sql/fragment/fragment.hpp"
 #include "sql/optimize/rewrite.hpp"
+#include "sql/report/loops.hpp"
 #include "sql/report/plan.hpp"
 
 namespace ddb::sql::report {
@@ -14,6 +15,8 @@ struct PlannerOptions {
   std::string output{};                      // the names of the steps' tables begin so
   const FragmentContext* context = nullptr;  // nullptr: the session has only SQLite's functions
   bool weighs_costs = true;                  // false: every SELECT that can run in batches does, also without statistics
+  bool has_policies = false;
+  Loops loops{};  // of the same query by rows
 };
 
 /// `sql`: a query with numbered parameters and the queries of its views. It must call no stored or volatile function.

@@ -3,8 +3,11 @@
 
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "sql/report/cardinality.hpp"
+#include "sql/report/error_checks.hpp"
+#include "sql/report/loops.hpp"
 #include "sql/report/name_resolver.hpp"
 #include "sql/report/scalar_compiler.hpp"
 
@@ -15,11 +18,15 @@ struct Planning {
   NameResolver names;
   ScalarCompiler compiler;
   Cardinality cardinality;
+  const Loops& loops;
   bool weighs_costs = true;
+  bool has_policies = false;
   /// Plans the SELECTs within a closed node as steps of their own. Returns a query that is `head` followed by the node's text,
   /// within the WITH clauses that it needs.
   std::function<std::string(const std::string& head, const SyntaxNode& node)> detach{};
   size_t sources = 0;  // bound so far; a part of WITH counts each time that it is read
+  ErrorChecks checks{cardinality};
+  std::vector<const optimize::Source*> leaves{};  // that SQLite runs for a step
 };
 
 }  // namespace ddb::sql::report

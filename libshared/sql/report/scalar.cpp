@@ -82,6 +82,25 @@ bool Scalar::needs_gateway() const {
   return kind == Kind::host ? !is_constant() : std::ranges::any_of(arguments, &Scalar::needs_gateway);
 }
 
+bool Scalar::can_fail() const {
+  return (can_fail_itself() && !is_constant()) || std::ranges::any_of(arguments, &Scalar::can_fail);
+}
+
+bool Scalar::can_fail_itself() const {
+  using batch::Op;
+  if (is_total || kind != Kind::kernel) return !is_total && kind == Kind::host;
+  if (op <= Op::greater_equal || op >= Op::like || op == Op::to_text || op == Op::numeric_affinity) return false;
+  if (op == Op::decimal_divide) {
+    const auto divisor =
+        batch::Cell::of(arguments[1].value ? codec::to_view(*arguments[1].value) : codec::ValueView{}).to_decimal();
+    if (!divisor || divisor->number == 0) return true;
+  }
+  const auto is_numeric = [](const Scalar& one) {
+    return one.is_constant() || is_number(one.traits.form) || one.traits.form == Form::decimal;
+  };
+  return op < Op::to_number || op > Op::decimal_truncate || !std::ranges::all_of(arguments, is_numeric);
+}
+
 Collation Scalar::collation() const { return collation_named(traits.collation).value_or(Collation::binary); }
 
 bool Scalar::operator==(const Scalar& other) const {
@@ -136,6 +155,11 @@ Scalar with_form(Scalar scalar, Form form) {
   return scalar;
 }
 
+Scalar as_total(Scalar scalar) {
+  scalar.is_total = true;
+  return scalar;
+}
+
 std::optional<AggregateCall> merging(const AggregateCall& call, Scalar partial) {
   using Function = batch::AggregateFunction;
   Function function = call.function;
@@ -144,7 +168,10 @@ std::optional<AggregateCall> merging(const AggregateCall& call, Scalar partial) 
   if (function == Function::sum) partial = kernel_scalar(batch::Op::fit_bits, {partial}, 64);  // declines floats
   if (function == Function::count || function == Function::count_rows) function = Function::sum;
   if (function == Function::integer_sum) function = Function::decimal_sum;
-  return AggregateCall{.function = function, .argument = std::move(partial), .collation = call.collation};
+  // The part that begins first need not have the first of equal extremes.
+  const bool any_order =
+      function == Function::min || function == Function::max || (function == Function::first && call.any_order);
+  return AggregateCall{.function = function, .argument = std::move(partial), .collation = call.collation, .any_order = any_order};
 }
 
 }  // namespace ddb::sql::report

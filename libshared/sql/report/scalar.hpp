@@ -66,6 +66,8 @@ struct Scalar {
   std::string suffix{};                 // and after them
   std::optional<codec::Value> value{};  // of a constant that is a literal
   bool is_plain = false;                // a constant that reads no rows, so the compiler may look at its value
+  bool is_total = false;                // the operation itself raises no error by rows, whatever a kernel declines
+  bool is_derived = false;              // a condition that the statement only implies
   Traits traits{};
 
   bool is(batch::Op wanted) const { return kind == Kind::kernel && op == wanted; }
@@ -74,6 +76,10 @@ struct Scalar {
   bool is_constant() const;
   /// True if it has a host call that reads a column.
   bool needs_gateway() const;
+  /// True if it may raise an error for some row, provided that numeric columns hold numbers.
+  bool can_fail() const;
+  /// The same for its outermost operation.
+  bool can_fail_itself() const;
   /// The collation of a key, by which kernels compare it.
   Collation collation() const;
   /// Compares what they compute, and not their traits.
@@ -87,6 +93,9 @@ struct AggregateCall {
   bool distinct = false;
   Collation collation = Collation::binary;
   bool compensated = false;  // as in batch::Aggregate
+  bool any_order = false;    // likewise
+  bool can_overflow = false;
+  bool is_determined = false;  // its argument is known to be the same in all rows of a group
 
   bool operator==(const AggregateCall&) const = default;
 };
@@ -106,6 +115,7 @@ Scalar host_call(const std::string& function, std::vector<Scalar> arguments);
 /// `word`: an infix operator of SQLite.
 Scalar host_operator(const std::string& word, std::vector<Scalar> arguments);
 Scalar with_form(Scalar scalar, Form form);
+Scalar as_total(Scalar scalar);
 
 /// Returns the call that combines the results of `call` for parts of a group. nullopt: it has DISTINCT, or may add floats,
 /// whose sum depends on their order.

@@ -104,11 +104,11 @@ Scalar compile_arithmetic(const InfixOperator& infix, std::vector<Scalar> operan
     if (one.kind == Scalar::Kind::host && form == Form::unknown) return true;
     return (is_text(form) && infix.op != Op::concatenate) || (form == Form::real && infix.op >= Op::remainder);
   };
-  if (std::ranges::any_of(operands, is_unfit)) return host_operator(std::string{infix.word}, std::move(operands));
+  if (std::ranges::any_of(operands, is_unfit)) return as_total(host_operator(std::string{infix.word}, std::move(operands)));
   if (infix.op == Op::divide || infix.op == Op::remainder) operands[1] = unless_zero(operands[1]);
   if (infix.op == Op::concatenate)
     for (Scalar& one : operands) one = kernel_scalar(Op::to_text, {one});
-  return kernel_scalar(infix.op, std::move(operands));
+  return as_total(kernel_scalar(infix.op, std::move(operands)));
 }
 
 Scalar compile_cast(const Scalar& operand, Affinity affinity) {
@@ -134,7 +134,7 @@ Scalar compile_comparing_call(const std::string& name, const std::vector<Scalar>
   if (!native || operands.size() != 2) {
     Scalar host = host_call(name, operands);
     host.separator = collate_clause(collation) + ", ";
-    return host;
+    return as_total(std::move(host));
   }
   const Op op = name == "nullif" ? Op::equal : name == "min" ? Op::greater_equal : Op::less;
   const Scalar test = kernel_scalar(op, operands, static_cast<int64_t>(*native));
@@ -166,6 +166,14 @@ bool has_subtype_reader(const Syntax& s) {
 }
 
 }  // namespace
+
+bool never_fails(std::string_view function) {
+  static constexpr auto names = std::to_array<std::string_view>(
+      {"avg",      "coalesce", "count",     "date", "datetime", "hex",    "ifnull", "iif",       "instr", "julianday",
+       "length",   "lower",    "ltrim",     "max",  "min",      "nullif", "quote",  "replace",   "round", "rtrim",
+       "strftime", "substr",   "substring", "time", "total",    "trim",   "typeof", "unixepoch", "upper"});
+  return std::ranges::count(names, function) > 0;
+}
 
 ScalarCompiler::ScalarCompiler(optimize::Rewrite& rewrite, const FragmentContext* context)
     : s_{rewrite.s},
@@ -246,7 +254,7 @@ Affinity ScalarCompiler::cast_affinity(const SyntaxNode& cast) const {
 Compiled ScalarCompiler::combine(const SyntaxNode& node, Operands operands) {
   switch (node.kind) {
     case NodeKind::call: return call(to_lower(s_.name(node.token)), std::move(operands));
-    case NodeKind::cast: return compile_cast(operands[0], cast_affinity(node));
+    case NodeKind::cast: return as_total(compile_cast(operands[0], cast_affinity(node)));
     case NodeKind::cases: return cases(node, std::move(operands));
     case NodeKind::unary: return unary(node, operands[0]);
     case NodeKind::binary: return binary(node, std::move(operands));
@@ -321,7 +329,7 @@ Scalar ScalarCompiler::compare(Op op, Scalar left, Scalar right) {
   const auto left_key = apply(foreign.key, sides[0]), right_key = apply(foreign.key, sides[1]);
   if (left_key && right_key) return kernel_scalar(op, {*left_key, *right_key});
   const std::string_view word = std::ranges::find(infix_operators, op, &InfixOperator::op)->word;
-  return with_form(host_operator(fmt::format("{} {}", collate_clause(name), word), std::move(sides)), Form::integer);
+  return with_form(as_total(host_operator(fmt::format("{} {}", collate_clause(name), word), std::move(sides))), Form::integer);
 }
 
 Compiled ScalarCompiler::membership(const SyntaxNode& node, Operands operands) {
@@ -356,7 +364,8 @@ Scalar ScalarCompiler::cases(const SyntaxNode& node, Operands operands) {
 
 Compiled ScalarCompiler::call(const std::string& name, Operands operands) {
   if ((name == "nullif" || name == "min" || name == "max") && is_built_in(name)) return compile_comparing_call(name, operands);
-  const Scalar host = host_call(name, std::move(operands));
+  Scalar host = host_call(name, std::move(operands));
+  host.is_total = never_fails(name) && is_built_in(name);
   KernelBody* const kernel = continues_host_call(host.arguments) && name != "likelihood" ? nullptr : kernel_of(name);
   return kernel == nullptr ? host : kernel({host, constants_}).value_or(host);
 }
@@ -384,11 +393,13 @@ Compiled ScalarCompiler::compile_aggregate(const SyntaxNode& call, const Resolve
   }
   const auto primitive = [&](AggregateFunction function, const Scalar& term) {
     constexpr int first_compensating_version = 3'043'000;
+    const bool is_of_sqlite = kernel == built_in_kernel(name);
     AggregateCall one = base;
     one.function = function;
     one.argument = term;
     one.compensated = function >= AggregateFunction::sum && function <= AggregateFunction::real_sum &&
-                      sqlite3_libversion_number() >= first_compensating_version && is_built_in(name);
+                      sqlite3_libversion_number() >= first_compensating_version && is_of_sqlite;
+    one.can_overflow = function == AggregateFunction::sum || (function == AggregateFunction::real_sum && !is_of_sqlite);
     return one;
   };
   const auto aggregate = [&](AggregateFunction function, const Scalar& term) {

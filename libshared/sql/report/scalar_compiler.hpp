@@ -19,6 +19,9 @@ namespace ddb::sql::report {
 /// The error completes "no batches, because".
 using Compiled = std::expected<Scalar, std::string>;
 
+/// True if SQLite's own function of this name, in lower case, raises no error for any value.
+bool never_fails(std::string_view function);
+
 /// Borrows its arguments. Its results hold for the values that the guards of `rewrite.constants` admit.
 class ScalarCompiler {
  public:

@@ -85,13 +85,15 @@ Result<batch::Aggregate> ScalarRuntime::lower(const AggregateCall& call, Layout 
   if (!argument) return std::unexpected(argument.error());
   const auto filter = call.filter ? lower(*call.filter, layout, program) : Result<uint32_t>{0};
   if (!filter) return std::unexpected(filter.error());
+  const Form form = call.argument ? call.argument->traits.form : Form::integer;
   return batch::Aggregate{.function = call.function,
                           .argument = *argument,
                           .filter = call.filter ? std::optional{*filter} : std::nullopt,
                           .distinct = call.distinct,
                           .collation = call.collation,
                           .compensated = call.compensated,
-                          .expects_reals = call.argument && call.argument->traits.form == Form::real};
+                          .expects_reals = form == Form::real || (call.any_order && form != Form::integer),
+                          .any_order = call.any_order};
 }
 
 Result<uint32_t> ScalarRuntime::lower_operation(const Scalar& scalar, Layout layout, batch::Program& program) {

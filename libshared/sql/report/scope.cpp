@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
+#include "sql/optimize/driving_table.hpp"
 #include "sql/parse/declared_columns.hpp"
 #include "sql/report/demand.hpp"
 #include "sql/report/operator_tree.hpp"
@@ -39,16 +39,50 @@ double guessed_rows_of(Planning& planning, const SyntaxNode* query) {
   return std::max(rows, 1.0);
 }
 
-/// True if a part of WITH is read several times, and is better computed once by a step of its own: SQLite then passes on
-/// its few groups, or its sums of floats, which must be equal for all readers (FR7).
+/// True if a part of WITH is read several times, and is better computed once by a step of its own, because it has few groups.
 bool is_shared_work(Planning& planning, const SyntaxNode& query, const JoinGraph& graph) {
   constexpr double shared_rows_max = 3000;
   const Syntax& s = planning.rewrite.s;
   if (std::ranges::count(s.tree().nodes(), query.parent, &SyntaxNode::common_table) < 2) return false;
-  const Operator& first = graph.inputs.front();
-  if (graph.inputs.size() == 1 && std::holds_alternative<Aggregate>(first.action) && first.rows < shared_rows_max) return true;
-  return std::ranges::any_of(graph.inputs, adds_joined_floats) ||
-         std::ranges::any_of(graph.dependents, adds_joined_floats, &JoinGraph::Dependent::input);
+  const Operator* first = &graph.inputs.front();
+  while (std::holds_alternative<Filter>(first->action)) first = &first->inputs.front();
+  return graph.inputs.size() == 1 && std::holds_alternative<Aggregate>(first->action) && first->rows < shared_rows_max;
+}
+
+/// Which conditions of the reader SQLite tests only after it has computed all results of a subquery. none: it merges the two.
+Filter::Fence fence_of(Planning& planning, const optimize::Source& source, const SyntaxNode& query) {
+  const Syntax& s = planning.rewrite.s;
+  const SyntaxNode &select = *query.child(NodeKind::select), &reader = planning.names.select_of(*source.block);
+  const optimize::Block& block = planning.names.block_of(select);
+  const bool is_materialized = query.parent->is(NodeKind::common_table) && s.is(query.span.first - 2, "MATERIALIZED");
+  if (is_materialized || !block.limit.empty() ||
+      std::ranges::count(s.tree().nodes(), query.parent, &SyntaxNode::common_table) > 1 ||
+      std::ranges::any_of(find_nodes(reader, NodeKind::join), &SyntaxNode::keeps_right))
+    return Filter::Fence::all;
+  const bool merges =
+      !source.optional && !block.distinct && !planning.names.has_groups(select) && !planning.names.has_windows(reader);
+  return merges ? Filter::Fence::none : Filter::Fence::derived;
+}
+
+/// Keeps the reader's conditions from hiding the errors of a subquery (RP9), and from seeing the rows that a policy hides (SE14).
+Planned<void> fence_off(Planning& planning, const optimize::Source& source, const SyntaxNode& query, Derived& derived) {
+  const Filter::Fence fence = fence_of(planning, source, query);
+  const bool is_policy = optimize::is_policy_barrier(planning.rewrite, planning.names.block_of(*query.child(NodeKind::select)));
+  Conditions failing;
+  for (const Compiled& result : derived.results)
+    if (fence != Filter::Fence::none && result && result->can_fail()) failing.push_back(*result);
+  const bool can_fail_within =
+      !failing.empty() || (fence == Filter::Fence::all && !is_policy && std::ranges::any_of(derived.graph.inputs, can_fail));
+  const bool is_one_table = derived.graph.inputs.size() == 1 && derived.graph.dependents.empty();
+  if (!is_policy && !can_fail_within && !is_one_table) return {};
+  auto rows = order_joins(derived.graph, planning.cardinality);
+  if (!rows) return is_policy || can_fail_within ? std::unexpected(rows.error()) : Planned<void>{};
+  // A scan puts only plain comparisons before the conditions that it has.
+  if (is_policy && !rows->inputs.empty()) add_fence(*rows, Filter::Fence::functions);
+  if (is_policy || is_one_table) planning.checks.narrow_tables(*rows);
+  if (can_fail_within) add_fence(*rows, fence, failing);
+  if (is_policy || can_fail_within) derived.graph = {.inputs = {*std::move(rows)}};
+  return {};
 }
 
 }  // namespace
@@ -80,8 +114,10 @@ Planned<void> Scope::bind() {
   for (size_t i = 1; i < count; ++i) {
     auto on = join_conditions((*from)[2 * i], i);
     if (!on) return std::unexpected(on.error());
-    if (!optional_sides.contains(i)) std::ranges::move(*on, std::back_inserter(graph_.conditions));
-    else graph_.dependents.push_back({std::move(optional_sides.at(i)), {.kind = JoinKind::left, .conditions = *std::move(on)}});
+    const bool is_outer = optional_sides.contains(i);
+    if (is_outer) graph_.dependents.push_back({std::move(optional_sides.at(i)), {.kind = JoinKind::left}});
+    if (auto added = add_clause(*on, is_outer ? graph_.dependents.back().join.conditions : graph_.conditions); !added)
+      return added;
   }
   const SyntaxNode* const where = select_.child(NodeKind::where);
   return where != nullptr ? add_where((*where)[0]) : Planned<void>{};
@@ -98,6 +134,7 @@ Planned<JoinGraph> Scope::bind_source(const optimize::Source& source, Values& va
     const bool reads_all = block_.sources.size() == 1 && block_.where.empty() && planning_.names.has_groups(select_);
     if (!derived && reads_all && !may_be_read_in_part(planning_, select_)) derived = bind_union_all(planning_, *query);
     if (derived && !is_shared_work(planning_, *query, derived->graph)) {
+      if (const auto fenced = fence_off(planning_, source, *query, *derived); !fenced) return std::unexpected(fenced.error());
       for (size_t i = 0; i < columns->size(); ++i) {
         Compiled& value = derived->results[i];
         if (value && columns_in(*value).size() > merged_columns_max) value = std::unexpected("an expression is too large");
@@ -114,6 +151,7 @@ Planned<JoinGraph> Scope::bind_source(const optimize::Source& source, Values& va
 
 Operator Scope::bind_table(const Table& table, Values& values) {
   Operator scan = planning_.cardinality.add_scan(table);
+  planning_.checks.add_table(scan);
   for (size_t i = 0; i < table.columns.size(); ++i) {
     const Column& column = table.columns[i];
     Compiled value = column_scalar(scan.columns[i], traits_of(column));
@@ -148,6 +186,7 @@ Planned<Operator> Scope::bind_detached(const optimize::Source& source, Values& v
     list += fmt::format("{}{}", i > 0 ? ", " : "", quote_name(columns[i].name));
     values.emplace(to_lower(columns[i].name), column_scalar(ids[i], as_column(traits_from(*columns[i].traits))));
   }
+  planning_.leaves.push_back(&source);
   return Operator{.action = Subquery{planning_.detach("SELECT " + list + " FROM ", item), ids}, .columns = ids, .rows = rows};
 }
 
@@ -159,6 +198,7 @@ Planned<Operator> Scope::make_optional_side(JoinGraph side, Values& values) {
   for (auto& [name, value] : values) {
     if (!value || yields_null(*value, input->columns)) continue;
     computed.push_back(planning_.cardinality.add_computed(*value));
+    planning_.checks.add_definition(computed.back());
     value = column_scalar(computed.back().id, value->traits);
   }
   add_projection(*input, std::move(computed));
@@ -171,7 +211,7 @@ Planned<Conditions> Scope::join_conditions(const SyntaxNode& source, size_t posi
   if (const SyntaxNode* const on = source.child(NodeKind::on)) {
     const Compiled condition = compile((*on)[0]);
     if (!condition) return std::unexpected(condition.error());
-    add_conjuncts(*condition, conditions);
+    conditions.push_back(*condition);
   } else if (const SyntaxNode* const shared = source.child(NodeKind::names)) {
     for (const SyntaxNode* const name : shared->children) {
       const auto first = planning_.names.bind(block_, *name).column;
@@ -187,13 +227,19 @@ Planned<Conditions> Scope::join_conditions(const SyntaxNode& source, size_t posi
 }
 
 Planned<void> Scope::add_where(const SyntaxNode& condition) {
+  Conditions written;
   for (const SyntaxNode* const conjunct : condition.operands(NodeKind::conjunction)) {
     if (add_semi_join(*this, *conjunct)) continue;
     const Compiled compiled = compile(*conjunct);
     if (!compiled) return std::unexpected(compiled.error());
-    add_conjuncts(*compiled, graph_.conditions);
+    written.push_back(*compiled);
   }
-  return {};
+  return add_clause(written, graph_.conditions);
+}
+
+Planned<void> Scope::add_clause(const Conditions& written, Conditions& into) {
+  for (const Scalar& condition : written) add_conjuncts(condition, into);
+  return planning_.checks.add_clause(written, ErrorChecks::inputs_of(graph_));
 }
 
 Compiled Scope::value_of(const optimize::SourceColumn& column) const {

@@ -46,6 +46,7 @@ class Scope {
   Planned<Operator> make_optional_side(JoinGraph side, Values& values);
   Planned<Conditions> join_conditions(const SyntaxNode& source, size_t position);
   Planned<void> add_where(const SyntaxNode& condition);
+  Planned<void> add_clause(const Conditions& written, Conditions& into);
 
   ScalarCompiler::Resolve resolver(const Override& first, std::string& problem);
   std::optional<Compiled> resolve(const SyntaxNode& node, const Override& first);

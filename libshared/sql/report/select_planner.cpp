@@ -5,14 +5,16 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/optimize/block_splitter.hpp"
+#include "sql/optimize/driving_table.hpp"
 #include "sql/optimize/long_reads.hpp"
 #include "sql/report/cost_model.hpp"
 #include "sql/report/demand.hpp"
 #include "sql/report/early_aggregation.hpp"
 #include "sql/report/first_ranks.hpp"
+#include "sql/report/input_order.hpp"
 #include "sql/report/join_sides.hpp"
 #include "sql/report/operator_tree.hpp"
+#include "sql/report/order_checks.hpp"
 
 namespace ddb::sql::report {
 
@@ -21,56 +23,12 @@ namespace {
 constexpr double top_rows_max = 100'000;
 constexpr double early_group_rows_min = 3;
 
-/// True if both calls are the same sum, of columns that may hold floats.
-bool repeats_float_sum(Planning& planning, const SyntaxNode& call, const SyntaxNode& other) {
-  const Syntax& s = planning.rewrite.s;
-  if (!same_name(s.at(call.token), s.at(other.token)) || select_around(call)->parent == select_around(other)->parent)
-    return false;
-  for (const SyntaxNode* const name : find_nodes(call, NodeKind::column)) {
-    const auto column = planning.names.resolve_name(*name).column;
-    if (column && column->traits && (column->traits->type == "INTEGER" || column->traits->type == "TEXT")) continue;
-    for (const SyntaxNode* const again : find_nodes(other, NodeKind::column))
-      if (same_name(s.name(name->token), s.name(again->token))) return true;
-  }
-  return false;
-}
-
-/// True for the sum of a subquery that only scales a result of the statement, as in sum(x) / (SELECT sum(x) ...).
-bool is_shown_total(const Syntax& s, const SyntaxNode& call) {
-  const SyntaxNode* node = select_around(call)->parent->parent;
-  if (node == nullptr || !node->is(NodeKind::subquery)) return false;
-  do node = node->parent;
-  while (node->is(NodeKind::call) || node->is(NodeKind::parentheses) ||
-         (node->is(NodeKind::binary) && s.is_any(node->token, {"*", "/"})));
-  return node->is(NodeKind::result) && select_around(*node)->parent == s.tree().root();
-}
-
-/// FR7: the statement may compare two sums of the same floats.
-bool may_compare_float_sums(Planning& planning) {
-  const Syntax& s = planning.rewrite.s;
-  auto sums = find_nodes(*s.tree().root(), NodeKind::call);
-  std::erase_if(sums, [&](const SyntaxNode* call) {
-    return !optimize::may_sum_floats(s, *call, false) || !planning.names.is_aggregate(*call) || is_shown_total(s, *call);
-  });
-  for (const SyntaxNode* const call : sums)
-    for (const SyntaxNode* const other : sums)
-      if (repeats_float_sum(planning, *call, *other)) return true;
-  return false;
-}
-
 bool has_aggregate_operator(const Operator& tree) {
   return std::holds_alternative<Aggregate>(tree.action) || std::ranges::any_of(tree.inputs, has_aggregate_operator);
 }
 
 bool has_scan(const Operator& tree) {
   return std::holds_alternative<Scan>(tree.action) || std::ranges::any_of(tree.inputs, has_scan);
-}
-
-/// True if the rows come as a scan of one table returns them. Those of a spread table come bucket by bucket.
-bool keeps_key_order(const Operator& tree) {
-  if (const auto* const scan = std::get_if<Scan>(&tree.action)) return !scan->table->group || scan->table->group->tenant != 0;
-  const bool passes_rows_on = std::holds_alternative<Filter>(tree.action) || std::holds_alternative<Project>(tree.action);
-  return passes_rows_on && keeps_key_order(tree.inputs.front());
 }
 
 class SelectPlanner {
@@ -89,33 +47,51 @@ class SelectPlanner {
       if (auto bound = grouping_.bind(); !bound) return bound;
     const bool has_groups = planning_.names.has_groups(select_);
     const bool returns_final_rows = groups_ ? bind_having() && !(has_groups && block_.distinct) : !has_groups && !block_.distinct;
+    for (const SyntaxNode* const clause : planning_.names.later_clauses(select_)) find_failing(*clause);
     if (returns_final_rows && !planning_.names.has_windows(select_)) {
       top_ = top_of_order();
       if (sorts_by_all_keys()) remainder_.omit_grouping();
-    } else if (!has_groups) {
+    } else if (!has_groups && failing_.empty() && knows_failing_) {
       drop_later_ranks(scope_);
     }
     may_end_early_ = bind_early_end();
-    return remainder_.write();
+    auto written = remainder_.write();
+    if (written) order_checks_ = bind_order_checks();
+    return written;
   }
 
   Planned<PlannedSelect> build() {
     Cardinality& cardinality = planning_.cardinality;
-    auto tree = groups_ ? grouping_.build() : order_joins(std::move(scope_.graph()), cardinality);
+    auto tree = groups_ ? grouping_.build(having_) : order_joins(std::move(scope_.graph()), cardinality);
     if (!tree) return std::unexpected(tree.error());
-    for (Scalar& condition : having_) add_condition(*tree, std::move(condition), cardinality);
-    if (const char* const why = obstacle(*tree)) return std::unexpected(why);
+    Conditions having;
+    for (const Scalar& condition : having_) add_conjuncts(condition, having);
+    for (Scalar& condition : having) add_condition(*tree, std::move(condition), cardinality);
+    if (!has_scan(*tree)) return std::unexpected("it reads only subqueries");
     if (const char* const why = planning_.weighs_costs ? drawback(*tree) : nullptr) return std::unexpected(why);
     choose_join_sides(*tree, cardinality);
-    aggregate_early(*tree, cardinality, planning_.weighs_costs ? early_group_rows_min : 1);
-    if (top_) add_top(*tree, *std::move(top_), *limit_);
+    const bool is_ordered = returns_in_order(*tree);
+    if (!is_ordered && !order_checks_) return std::unexpected(order_checks_.error());
+    if (!is_ordered && !groups_ && !top_ && !has_join(*tree) && order_checks_->empty())
+      return std::unexpected("it passes on rows whose order would change");
+    std::vector<Operator> checks = planning_.checks.trees_for(*tree);
+    for (Operator& check : checks) {
+      aggregate_in_nodes(check);
+      prune_columns(check, {});
+    }
+    check_numeric_columns(*tree);
+    guard_aggregates(planning_, *tree);
+    aggregate_in_nodes(*tree);
+    add_last_operators(*tree, is_ordered);
     add_projection(*tree, remainder_.columns());
     std::vector<ColumnId> returned;
     for (const Computed& column : remainder_.columns()) returned.push_back(column.id);
     if (!prune_columns(*tree, returned)) return std::unexpected("a subquery depends on rows that it cannot be joined with");
     const bool streams = select_.parent->parent == nullptr && !top_ && !has_aggregate_operator(*tree) &&
                          optimize::streams_rows(planning_.rewrite, block_);
-    return PlannedSelect{{*std::move(tree), output_, remainder_.declaration(), streams}, remainder_.replacements()};
+    return PlannedSelect{
+        {*std::move(tree), output_, remainder_.declaration(), streams, std::move(checks), planning_.checks.constants()},
+        remainder_.replacements()};
   }
 
  private:
@@ -131,7 +107,7 @@ class SelectPlanner {
       const Compiled condition = compile(*conjunct);
       is_complete &= condition.has_value();
       if (!condition) continue;
-      add_conjuncts(*condition, having_);
+      having_.push_back(*condition);
       remainder_.omit(*conjunct);
     }
     return is_complete;
@@ -139,7 +115,7 @@ class SelectPlanner {
 
   /// Among equal groups SQLite keeps their order by the keys. These take the directions of ORDER BY if it has as many terms.
   std::optional<TopN> top_of_order() {
-    if (block_.limit.empty() || !limit_ || *limit_ > top_rows_max) return std::nullopt;
+    if (block_.limit.empty() || !limit_ || *limit_ > top_rows_max || !knows_failing_) return std::nullopt;
     const Syntax& s = planning_.rewrite.s;
     const std::string_view offset = block_.offset.empty() ? "0" : s.cut(block_.offset);
     TopN top{.count = constant_scalar(fmt::format("(({}) + ({}))", s.cut(block_.limit), offset))};
@@ -156,25 +132,92 @@ class SelectPlanner {
       if (!add(compile((*group_by)[i]), descending, false)) return std::nullopt;
     }
     if (top.order.empty()) return std::nullopt;
-    add_result_checks(top);
     return top;
   }
 
-  /// SQLite computes results also for rows that later drop out of its sorter, and raises their errors.
-  /// A last term that computes them, and is always true, makes the step decline for these.
-  void add_result_checks(TopN& top) {
-    std::vector<Scalar> checks;
-    for (const Meaning& output : planning_.names.outputs_of(select_)) {
-      if (!output.column && !find_nodes(*output.expression, NodeKind::subquery).empty()) continue;
-      const Compiled value = !output.column ? compile(*output.expression)
-                             : groups_      ? grouping_.value_of(*output.column)
-                                            : scope_.value_of(*output.column);
-      if (!value || is_column(*value) || value->is_constant() || std::ranges::count(top.order, *value, &TopN::Term::key) > 0)
-        continue;
-      const Scalar is_null = kernel_scalar(batch::Op::is_null, {*value});
-      checks.push_back(kernel_scalar(batch::Op::greater_equal, {is_null, integer_scalar(0)}));
+  /// Collects the largest expressions at or below the node that can fail.
+  void find_failing(const SyntaxNode& node) {
+    NameResolver& names = planning_.names;
+    const auto note = [&](const Compiled& value) {
+      // Arithmetic on a stored numeric fails for a text that a client of SQLite has put there.
+      const bool may_fail =
+          value && (value->can_fail() || (!groups_ && value->traits.form == Form::decimal && !value->arguments.empty()));
+      if (may_fail && std::ranges::count(failing_, *value) == 0) failing_.push_back(*value);
+      return value.has_value();
+    };
+    const auto is_safe = [&](const SyntaxNode* call) {
+      return never_fails(to_lower(planning_.rewrite.s.name(call->token))) || ignores_order(planning_.rewrite.s, *call) ||
+             call->child(NodeKind::window) != nullptr;
+    };
+    if (node.is(NodeKind::having) || node.is(NodeKind::group_by)) return;
+    if (node.is(NodeKind::star)) {
+      for (const optimize::SourceColumn& column : names.expand(block_, node).value_or(std::vector<optimize::SourceColumn>{}))
+        note(groups_ ? grouping_.value_of(column) : scope_.value_of(column));
+    } else if (node.is(NodeKind::subquery)) {
+      knows_failing_ &= names.is_closed(node) || std::ranges::all_of(find_nodes(node, NodeKind::call), is_safe);
+    } else if (!node.is_expression() || !find_nodes(node, NodeKind::subquery).empty() || !note(compile(node))) {
+      knows_failing_ &= !node.is(NodeKind::call) || is_safe(&node);
+      for (const SyntaxNode* const child : node.children) find_failing(*child);
     }
-    if (!checks.empty()) top.order.push_back({kernel_scalar(batch::Op::logical_and, std::move(checks))});
+  }
+
+  /// For the case that the step's rows come in another order than without it. SQLite sorts groups by itself.
+  Planned<std::vector<Aggregate>> bind_order_checks() {
+    if (planning_.names.has_groups(select_)) return groups_ ? std::vector<Aggregate>{} : checks_of_groups(scope_);
+    const auto shows_order = std::unexpected("its result depends on the order of the rows");
+    const bool has_limit = !block_.limit.empty() && !optimize::is_policy_barrier(planning_.rewrite, block_);
+    if ((block_.distinct && !groups_) || (has_limit && !knows_failing_ && !planning_.names.has_windows(select_)))
+      return shows_order;
+    const bool is_shown = has_limit || is_read_in_order(planning_, select_);
+    auto checks = checks_of_windows(scope_, remainder_.columns(), is_shown && !has_limit);
+    if (!checks || !checks->empty()) return checks;
+    std::vector<Scalar> keys;
+    if (!is_shown) {
+      // UNION shows one of equal rows.
+      for (const Meaning& output : planning_.names.outputs_of(select_)) {
+        if (!block_.compound || groups_) return checks;
+        Compiled key = output.column ? scope_.value_of(*output.column) : compile(*output.expression);
+        if (key) key = planning_.compiler.group_key(*key);
+        if (!key) return shows_order;
+        keys.push_back(*key);
+      }
+      return std::vector{tie_check(keys, {})};
+    }
+    for (size_t i = 0; has_limit && i < block_.order.size(); ++i)
+      if (const Compiled value = compile(sort_expression(i)))
+        if (const Compiled key = planning_.compiler.sort_key(*value)) keys.push_back(*key);
+    if (keys.empty()) return shows_order;
+    Aggregate check = tie_check(keys, remainder_.columns());
+    // Identical rows may also tie with another one beyond the top.
+    if (top_ && !(check.calls.empty() && std::ranges::all_of(keys, groups_identical_values)))
+      check.calls = {{.call = {.function = batch::AggregateFunction::sole, .argument = integer_scalar(0)}}};
+    return std::vector{std::move(check)};
+  }
+
+  bool returns_in_order(const Operator& tree) const {
+    return groups_ ? planning_.names.has_groups(select_) || keeps_order(planning_, tree.inputs.front())
+                   : keeps_order(planning_, tree);
+  }
+
+  void aggregate_in_nodes(Operator& tree) {
+    aggregate_early(tree, planning_.cardinality, planning_.weighs_costs ? early_group_rows_min : 1, planning_.has_policies);
+  }
+
+  /// SQLite raises the first error among the results, also for rows that later drop out of its sorter. So the step computes them if
+  /// it drops or reorders rows, or if another query may not read them (RP9). One row beyond the top shows a tie at its end.
+  void add_last_operators(Operator& tree, bool is_ordered) {
+    if (top_) {
+      Conditions checks;
+      for (const Scalar& value : failing_)
+        if (std::ranges::count(top_->order, value, &TopN::Term::key) == 0) checks.push_back(always_true(value));
+      if (!checks.empty()) top_->order.push_back({kernel_scalar(batch::Op::logical_and, std::move(checks))});
+      if (!is_ordered) top_->count.sql += " + 1";
+      add_top(tree, *top_, *limit_);
+    } else if (!failing_.empty() && (!is_ordered || select_.parent->parent != nullptr || (groups_ && sorts_by_all_keys()))) {
+      add_fence(tree, Filter::Fence::all, failing_);
+    }
+    if (!is_ordered)
+      for (Aggregate& check : *order_checks_) add_order_check(tree, std::move(check));
   }
 
   /// True if ORDER BY leaves no ties among the groups.
@@ -200,17 +243,6 @@ class SelectPlanner {
     return first_term_.has_value();
   }
 
-  /// Returns why the step must not run, or nullptr (RP8).
-  const char* obstacle(const Operator& tree) {
-    if (!has_scan(tree)) return "it reads only subqueries";
-    if (has_join(tree) && may_compare_float_sums(planning_)) return "it may compare sums of floats";
-    if (groups_ || keeps_key_order(tree)) return nullptr;
-    if (!has_join(tree) && !top_) return "it passes on rows whose order would change";
-    const bool lists_rows =
-        planning_.names.has_aggregate(select_, {"group_concat", "string_agg", "json_group_array", "json_group_object"});
-    return lists_rows ? "an aggregate shows the order of the rows" : nullptr;
-  }
-
   bool reads_extremes_of_keys(const CostModel& model) const {
     const auto is_at_end_of_key = [&](const Aggregate::Call& one) {
       const auto function = one.call.function;
@@ -232,9 +264,14 @@ class SelectPlanner {
   /// Returns why SQLite is faster, or nullptr (RP7).
   const char* drawback(const Operator& tree) {
     // Rows that could flow to the client one by one cost more, because a step holds all of them first.
-    constexpr double streamed_row_cost = 2, held_row_cost = 0.4;
+    constexpr double streamed_row_cost = 2, held_row_cost = 0.4, checked_row_cost = 0.2;
     const CostModel model{tree, planning_.cardinality};
-    const double loops = model.loop_cost(), batches = model.batch_cost();
+    const double loops = model.loop_cost();
+    double batches = model.batch_cost();
+    for (Operator& check : planning_.checks.trees_for(tree)) {
+      batches += CostModel{check, planning_.cardinality}.batch_cost();
+      if (scalars_of(check).front()->needs_gateway()) batches += check.inputs.front().rows * checked_row_cost;
+    }
     if (loops < optimize::long_read_rows || reads_extremes_of_keys(model)) return "it reads few rows";
     if (loops < batches) return "an index finds its rows faster";
     if (ends_early(tree, model)) return "its LIMIT ends it early";
@@ -253,6 +290,9 @@ class SelectPlanner {
   Grouping grouping_{scope_};
   Remainder remainder_;
   Conditions having_;
+  Conditions failing_;         // what the remainder computes, and can fail
+  bool knows_failing_ = true;  // nothing else can
+  Planned<std::vector<Aggregate>> order_checks_;
   std::optional<TopN> top_;
   bool may_end_early_ = false;
   std::optional<Scalar> first_term_;
@@ -267,6 +307,8 @@ Planned<PlannedSelect> plan_select(Planning& planning, const SyntaxNode& select,
     return std::unexpected("it may depend on the rows of another query");
   if (planning.weighs_costs && may_be_read_in_part(planning, select))
     return std::unexpected("another query may need only some of its rows");
+  if (has_fragile_reader(planning, select)) return std::unexpected("a condition of another query may fail");
+  if (is_joined_in_order(planning, select)) return std::unexpected("another query shows the order of its join");
   if (names.has_groups(select) || (block.distinct && !names.has_windows(select)))
     if (SelectPlanner of_groups{planning, select, output, true}; of_groups.bind()) return of_groups.build();
   SelectPlanner of_rows{planning, select, output, false};

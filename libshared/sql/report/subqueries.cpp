@@ -1,6 +1,7 @@
 #include "sql/report/subqueries.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "sql/optimize/driving_table.hpp"
@@ -34,12 +35,14 @@ Planned<Derived> bind_groups(Scope& scope, const std::vector<Meaning>& outputs) 
     derived.results.push_back(output.column ? grouping.value_of(*output.column) : grouping.compile(*output.expression));
     if (!derived.results.back()) return std::unexpected(derived.results.back().error());
   }
+  Conditions written;
   if (const SyntaxNode* const having = scope.select().child(NodeKind::having)) {
     const Compiled condition = grouping.compile((*having)[0]);
     if (!condition) return std::unexpected(condition.error());
     add_conjuncts(*condition, derived.graph.conditions);
+    written.push_back(*condition);
   }
-  auto groups = grouping.build();
+  auto groups = grouping.build(written);
   if (!groups) return std::unexpected(groups.error());
   derived.graph.inputs.push_back(*std::move(groups));
   return derived;
@@ -68,7 +71,7 @@ bool is_union_all(Planning& planning, const SyntaxNode& query) {
 }
 
 /// Adds a comparison of IN to the join. Unless that is a semi join, it must tell an unknown result from a false one.
-Planned<void> add_membership(Scope& scope, const SyntaxNode& in, const Derived& derived, size_t position, Join& join) {
+Planned<void> add_membership(Scope& scope, const SyntaxNode& in, Derived& derived, size_t position, Join& join) {
   const SyntaxNode& subject = in[0].unwrapped();
   const bool is_row = derived.results.size() > 1;
   if (is_row && (!subject.is(NodeKind::row) || join.kind != JoinKind::semi))
@@ -78,6 +81,9 @@ Planned<void> add_membership(Scope& scope, const SyntaxNode& in, const Derived& 
   if (!left || !right) return std::unexpected((left ? right : left).error());
   Scalar equality = scope.planning().compiler.compare(Op::equal, *left, *right);
   if (!as_join_key(equality, derived.graph.columns())) return std::unexpected("the values of IN cannot be hashed");
+  auto inputs = ErrorChecks::inputs_of(scope.graph());
+  std::ranges::copy(ErrorChecks::inputs_of(derived.graph), std::back_inserter(inputs));
+  if (auto checked = scope.planning().checks.add_clause({&equality, 1}, inputs); !checked) return checked;
   const bool is_correlated = !join.conditions.empty();
   if (is_correlated && join.kind == JoinKind::mark) return std::unexpected("IN depends on the row, and may be NULL");
   if (is_correlated && join.kind == JoinKind::anti) equality = kernel_scalar(Op::coalesce, {equality, integer_scalar(1)});
@@ -185,6 +191,7 @@ Planned<Derived> bind_union_all(Planning& planning, const SyntaxNode& query) {
         derived.results.emplace_back(column_scalar(all.columns[i], value->traits));
       }
       if (Form& form = derived.results[i]->traits.form; form != value->traits.form) form = Form::unknown;
+      if (value->can_fail()) add_fence(*rows, Filter::Fence::all, {&*value, 1});  // even if nothing reads it
       values.push_back({all.columns[i], *value});
     }
     add_projection(*rows, std::move(values));

@@ -74,14 +74,14 @@ JsonTokens json_tokens(std::string_view json) {
 /// rules would become a part of the format.
 std::vector<std::string> element_tokens(std::string_view element) {
   constexpr std::string_view syntax = "{}\"\\";
-  std::vector<std::string> tokens(1);
+  std::vector<std::string> keys(1);
   for (const char c : element) {
-    if (c == ',') tokens.emplace_back();
-    else if (!syntax.contains(c) && !array_spaces.contains(c)) tokens.back() += c;
+    if (c == ',') keys.emplace_back();
+    else if (!syntax.contains(c) && !array_spaces.contains(c)) keys.back() += c;
   }
   // ?& ignores NULL among its keys.
-  for (std::string& token : tokens) token = hashed_token(equal_nocase(token, "null") ? std::string_view{} : token);
-  return tokens;
+  for (std::string& key : keys) key = hashed_token(equal_nocase(key, "null") ? std::string_view{} : key);
+  return keys;
 }
 
 std::string blank_token() { return hashed_token({}); }

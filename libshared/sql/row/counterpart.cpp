@@ -45,7 +45,7 @@ Result<Bytes> counterpart_key(const Table& from, const RowView& row, const Table
 }
 
 bool can_be_counterparts(const Table& a, const Table& b) {
-  const auto has_nothing_else = [](const Table& table) { return table.primary_key.empty(); };
+  const auto has_nothing_else = [](const Table& table) { return table.primary_key.empty() || table.has_key_beside_rowid(); };
   return share_rowid(a, b) || (!has_nothing_else(a) && !has_nothing_else(b));
 }
 

@@ -13,6 +13,7 @@
 #include "sql/row/program_collations.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema_text/expression_text.hpp"
 
 namespace ddb::sql {
 
@@ -77,9 +78,8 @@ Result<void> run_with_library(sqlite3* db, std::string_view sql) {
 }
 
 void add_called_functions(sqlite3* db, std::string_view sql) {
-  const ParsedStatement s = parse_statement(sql);
-  for (size_t i = 0; i < s.tokens.size(); ++i)
-    if (s.is_identifier(i) && s.symbol(i + 1, "(")) (void)Query::prepare(db, "SELECT " + quote_name(s.name(i)) + "()");
+  const ExpressionUses uses = ExpressionUses::decode(parse_statement(sql), 0);
+  for (const auto& function : uses.functions) (void)Query::prepare(db, "SELECT " + quote_name(function.first) + "()");
 }
 
 }  // namespace ddb::sql

@@ -9,9 +9,9 @@
 
 #include "base/bytes.hpp"
 #include "codec/value.hpp"
-#include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema_text/expression_text.hpp"
 
 namespace ddb::sql {
 
@@ -49,13 +49,8 @@ void add_hashes(sqlite3* db) {
                                nullptr, nullptr);
 }
 
-bool calls_hash(std::string_view sql) {
-  const std::string lower = to_lower(sql);
-  if (std::ranges::none_of(hash_names, [&](const char* name) { return lower.contains(name); })) return false;
-  const ParsedStatement s = parse_statement(lower);
-  for (size_t i = 0; i < s.tokens.size(); ++i)
-    if (s.symbol(i + 1, "(") && s.is_identifier(i) && std::ranges::count(hash_names, s.name(i)) > 0) return true;
-  return false;
+bool calls_hash(const ExpressionUses& uses) {
+  return std::ranges::any_of(hash_names, [&](const char* name) { return uses.functions.contains(name); });
 }
 
 }  // namespace ddb::sql

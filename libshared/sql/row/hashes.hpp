@@ -8,8 +8,10 @@ struct sqlite3;
 
 namespace ddb::sql {
 
+struct ExpressionUses;
+
 void add_hashes(sqlite3* db);
-/// Whether an SQL text calls one of them.
-bool calls_hash(std::string_view sql);
+/// Whether these expressions call one of them.
+bool calls_hash(const ExpressionUses& uses);
 
 }  // namespace ddb::sql

@@ -10,6 +10,7 @@
 #include "codec/group_key.hpp"
 #include "env/kv.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/row/sqlite_values.hpp"
 
@@ -22,39 +23,21 @@ std::unexpected<Error> no_literals(std::string_view text) {
 }
 
 /// Splits "(1, 'a')" or "1" into literals; nothing else may be in it.
-class LiteralList {
- public:
-  explicit LiteralList(std::string_view text) : text_{text}, tokens_{tokenize(text)} {}
-
-  Result<std::vector<std::string_view>> take() {
-    const bool several = skip("(");
-    do {
-      const size_t start = tokens_[at_].offset;
-      if (!skip("-")) skip("+");
-      if (!is_literal(tokens_[at_])) return no_literals(text_);
-      literals_.push_back(text_.substr(start, tokens_[at_++].end() - start));
-    } while (several && skip(","));
-    if ((several && !skip(")")) || tokens_[at_].kind != TokenKind::end) return no_literals(text_);
-    return std::move(literals_);
+Result<std::vector<std::string_view>> split_literals(std::string_view text) {
+  const ParsedStatement s = parse_statement(text);
+  const SyntaxNode* const root = s.tree().root();
+  if (root == nullptr || root->span.first > 0 || text.substr(s.tokens.back().end()).contains(';')) return no_literals(text);
+  std::vector<std::string_view> literals;
+  for (const SyntaxNode* const item : root->is(NodeKind::row) ? root->children : std::vector{&root->unwrapped()}) {
+    const SyntaxNode& value = item->is(NodeKind::unary) && s.is_any(item->token, {"-", "+"}) ? (*item)[0] : *item;
+    if (!value.is(NodeKind::literal)) return no_literals(text);
+    const TokenKind kind = s.tokens[value.token].kind;
+    if ((kind < TokenKind::string || kind > TokenKind::real) && !s.is(value.token, "NULL")) return no_literals(text);
+    literals.push_back(s.cut(item->span));
   }
-
- private:
-  std::string_view text_of(const Token& token) const { return text_.substr(token.offset, token.size); }
-  bool skip(std::string_view symbol) {
-    const bool there = tokens_[at_].kind == TokenKind::symbol && text_of(tokens_[at_]) == symbol;
-    at_ += there;
-    return there;
-  }
-  bool is_literal(const Token& token) const {
-    return token.kind == TokenKind::integer || token.kind == TokenKind::real || token.kind == TokenKind::string ||
-           token.kind == TokenKind::blob || (token.kind == TokenKind::word && equal_nocase(text_of(token), "null"));
-  }
-
-  std::string_view text_;
-  std::vector<Token> tokens_;
-  size_t at_ = 0;
-  std::vector<std::string_view> literals_;
-};
+  if (literals.empty()) return no_literals(text);
+  return literals;
+}
 
 /// A table of the first key columns alone.
 std::string declare(const Table& table, std::span<const KeyColumn> columns) {
@@ -116,7 +99,7 @@ KeyName name_in_group(const Schema& schema, uint64_t group, BytesView rest, cons
 }  // namespace
 
 Result<Bytes> key_of_literals(const Table& table, std::string_view text) {
-  const auto literals = LiteralList{text}.take();
+  const auto literals = split_literals(text);
   if (!literals) return std::unexpected(literals.error());
   const std::span<const KeyColumn> columns = table.key_columns();
   if (literals->size() > columns.size())

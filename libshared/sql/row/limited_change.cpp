@@ -4,6 +4,7 @@
 #include <sqlite3.h>
 
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::sql {
@@ -29,7 +30,8 @@ std::string identifying_columns(sqlite3* db, const DmlHead& head, const std::str
 
 std::optional<std::string> with_limit_in_subquery(sqlite3* db, const ParsedStatement& s) {
   const DmlHead head = explained_head(s).dml;
-  if (head.target.empty() || find_word(s, head.order_limit, "LIMIT") >= head.order_limit.last) return std::nullopt;
+  if (head.target.empty() || head.order_limit.empty()) return std::nullopt;
+  if (s.tree().root() == nullptr || s.tree().root()->child(NodeKind::limit) == nullptr) return std::nullopt;
   const std::string alias = quote_name(head.alias.empty() ? head.table : head.alias);
   const std::string key = identifying_columns(db, head, alias);
   if (key.empty()) return std::nullopt;

@@ -24,12 +24,13 @@ enum class Mechanism : uint8_t {
   write_in_memory,  // a transaction keeps its writes in memory while they fit
   fragments,        // other gateways share a large query; sums of floats may differ in their last digits (FR7)
   fragment_costs,   // a query is only split if that pays
+  prefetch,         // the rows of statements that are known in advance are read together
 };
 
 /// In the order of the enumerators, as PRAGMA disabled_mechanisms takes them.
 inline constexpr auto mechanism_names = std::to_array<std::string_view>(
     {"statistics", "limits", "null_order", "extremes", "expressions", "conditions", "semi_joins", "batch_lookups", "batch_checks",
-     "cache_in_memory", "numeric_sums", "write_in_memory", "fragments", "fragment_costs"});
+     "cache_in_memory", "numeric_sums", "write_in_memory", "fragments", "fragment_costs", "prefetch"});
 
 inline std::optional<Mechanism> find_mechanism(std::string_view name) {
   const auto* const found = std::ranges::find(mechanism_names, name);

@@ -9,6 +9,7 @@
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sqlite_error.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -42,18 +43,8 @@ bool is_declared_collation(std::string_view name) {
   return declared_collations().names.contains(to_lower(name));
 }
 
-/// As in SQLite, the last of several counts.
 std::string program_collation(const Table& table, const Column& column) {
-  const ParsedStatement s = parse_statement(table.sql);
-  size_t open = 0;
-  while (open < s.tokens.size() && !s.symbol(open, "(")) ++open;
-  std::string name;
-  if (open == s.tokens.size()) return name;
-  for (TokenSpan element : split_row(s, {open + 1, skip_parentheses(s, open, s.tokens.size()) - 1})) {
-    if (!same_name(s.name(element.first), column.name)) continue;
-    while ((element.first = find_word(s, element, "COLLATE") + 1) < element.last) name = s.name(element.first);
-  }
-  return name;
+  return descriptor_of(table).column(column.name).collation;
 }
 
 std::vector<std::string> program_collations(const Table& table) {

@@ -80,6 +80,13 @@ Result<std::optional<Bytes>> Reader::get(const Bytes& key) {
   return std::move(values->front());
 }
 
+Result<std::optional<Bytes>> Reader::get_cells(const Bytes& key, env::Cells cells) {
+  txn_.read_cells(cells);
+  auto value = get(key);
+  txn_.read_cells(env::all_cells);
+  return value;
+}
+
 Result<std::optional<Bytes>> Reader::get_locked(const Bytes& key, env::LockMode mode) {
   if (knows(key)) return get(key);
   ++requests_;

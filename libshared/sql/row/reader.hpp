@@ -28,6 +28,8 @@ class Reader {
   /// `select`: as env::KvTxn::get_columns; empty: all is wanted.
   Result<std::vector<std::optional<Bytes>>> get(std::span<const Bytes> keys, const Bytes& select = {});
   Result<std::optional<Bytes>> get(const Bytes& key);
+  /// CV3: returns the whole row, but only `cells` count as read. The caller must not use the others.
+  Result<std::optional<Bytes>> get_cells(const Bytes& key, env::Cells cells);
   /// Locks the row, as one that is about to be changed (K5).
   Result<std::optional<Bytes>> get_locked(const Bytes& key, env::LockMode mode = env::LockMode::no_key_update);
   /// The same of keys that an INSERT has to look at, all of one table. After many thousands they are only read.

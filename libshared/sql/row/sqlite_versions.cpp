@@ -8,11 +8,11 @@
 #include <utility>
 
 #include "sql/parse/foreign_messages.hpp"
-#include "sql/parse/possible_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/row/query.hpp"
-#include "sql/row/sqlite_features.hpp"
+#include "sql/schema_text/sqlite_features.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -28,45 +28,16 @@ enum class TextUsage : uint8_t { declared, run };
 SqliteVersion running_sqlite() { return static_cast<SqliteVersion>(sqlite3_libversion_number()); }
 std::string minor_version_text(SqliteVersion version) { return fmt::format("{}.{}", version / 1'000'000, version / 1000 % 1000); }
 
-/// The token after "CREATE TRIGGER ... ON table".
-size_t after_trigger_table(const ParsedStatement& s) {
-  const size_t on = find_word(s, {0, s.tokens.size()}, "ON");
-  return on + (s.symbol(on + 2, ".") ? 4 : 2);
-}
-
-/// The parenthesized expressions of a CREATE TABLE. Each follows DEFAULT, CHECK or AS. A DEFAULT may be a number instead.
+/// The DEFAULTs, generated columns and CHECKs of a CREATE TABLE, with their parentheses.
 std::vector<TokenSpan> expressions_of_table(const ParsedStatement& s) {
+  const TableDescriptor table = TableDescriptor::decode(s.text);
   std::vector<TokenSpan> spans;
-  for (size_t i = 1; i + 1 < s.tokens.size(); ++i) {
-    if (!s.is(i - 1, "DEFAULT") && !s.is(i - 1, "CHECK") && !s.is(i - 1, "AS")) continue;
-    const size_t number = s.symbol(i, "-") || s.symbol(i, "+") ? i + 1 : i;
-    if (!s.symbol(i, "(") && s.tokens[number].kind != TokenKind::illegal) continue;
-    spans.push_back({i, s.symbol(i, "(") ? skip_parentheses(s, i, s.tokens.size()) : number + 1});
-    i = spans.back().last - 1;
+  for (const TableDescriptor::Column& column : table.columns) {
+    if (!column.default_value.empty()) spans.push_back(column.default_value);
+    if (!column.generation.empty()) spans.push_back({column.generation_tokens.first - 1, column.generation_tokens.last + 1});
   }
+  for (const TableDescriptor::Check& check : table.checks) spans.push_back({check.condition.first - 1, check.condition.last + 1});
   return spans;
-}
-
-/// An estimate from above of the entries on the parser's stack. An open parenthesis or CASE keeps the tokens before it there, and the empty
-/// clauses of a query too.
-size_t parser_entries(const ParsedStatement& s) {
-  constexpr size_t level_max = 12;
-  std::vector<size_t> outer;  // the entries below each open level
-  size_t below = 0, level = level_max, most = 0;
-  for (size_t i = 0; i < s.tokens.size(); ++i) {
-    const bool has_clauses = s.is(i, "SELECT") || s.is(i, "WITH") || s.is(i, "BY");
-    level = has_clauses ? level_max : std::min(level + (s.symbol(i, "(") ? 1 : 2), level_max);
-    if (s.symbol(i, "(") || s.is(i, "CASE")) {
-      outer.push_back(below);
-      below += std::exchange(level, 0);
-      most = std::max(most, below);
-    } else if (!outer.empty() && (s.symbol(i, ")") || s.is(i, "END"))) {
-      level = below - outer.back();
-      below = outer.back();
-      outer.pop_back();
-    }
-  }
-  return most;
 }
 
 /// Of a CREATE statement or an expression. SQLite 3.46 to 3.51 cannot tell, and answers yes for any deep text.
@@ -79,7 +50,7 @@ bool overflows_old_parser(std::string_view sql) {
   if (running_sqlite() >= growing_parser_since && sqlite3_limit(db.get(), limit_parser_depth, 100) < 0) return true;
   std::string probe = s.is(0, "CREATE") ? std::string{sql} : fmt::format("CREATE TABLE t(a, b CHECK ({}\n))", sql);
   if (s.head.tag == "CREATE TRIGGER")  // the parser stops at a table that is missing
-    probe = fmt::format("CREATE TABLE t(a); CREATE TRIGGER g DELETE ON t {}", s.cut({after_trigger_table(s), s.tokens.size()}));
+    probe = fmt::format("CREATE TABLE t(a); CREATE TRIGGER g DELETE ON t {}", s.cut({s.head.on_table.last, s.tokens.size()}));
   const auto parsed = db.run(probe);
   return !parsed && parsed.error().cause == Cause::nested_too_deeply;
 }
@@ -136,7 +107,7 @@ std::string local_trigger(const Trigger& trigger, TextUsage usage) {
   if (!lacking) return trigger.sql;
   const ParsedStatement s = parse_statement(trigger.sql);
   const std::string message = lack_message("trigger " + trigger.name, *lacking);
-  return fmt::format("{} BEGIN {}; END", s.cut({0, after_trigger_table(s)}),
+  return fmt::format("{} BEGIN {}; END", s.cut({0, s.head.on_table.last}),
                      usage == TextUsage::run ? "SELECT " + failing_value(message) : failing_query(message));
 }
 
@@ -275,13 +246,6 @@ std::vector<SchemaRow> declarable_rows(const Schema& schema) {
 
 std::string failing_query(const std::string& message) {
   return "SELECT * FROM " + quote_name(std::string{placeholder_mark} + message);
-}
-
-bool has_placeholder(std::string_view sql) {
-  if (!may_name(sql, placeholder_mark)) return false;
-  bool found = has_comment(sql, placeholder_mark);
-  for_each_name(sql, [&](std::string_view name) { found |= name.starts_with(placeholder_mark); });
-  return found;
 }
 
 }  // namespace ddb::sql

@@ -56,6 +56,5 @@ std::vector<SchemaRow> declarable_rows(const Schema& schema);
 
 /// A placeholder that fails with this message when it is compiled.
 std::string failing_query(const std::string& message);
-bool has_placeholder(std::string_view sql);
 
 }  // namespace ddb::sql

@@ -11,42 +11,10 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/alter_statement.hpp"
 #include "sql/schema_text/create_text.hpp"
 
 namespace ddb::sql {
-
-/// ALTER TABLE [main.]table change
-struct AlterTable {
-  enum class Change : uint8_t {
-    type,         // ALTER [COLUMN] name [SET DATA] TYPE text [USING value]
-    set_default,  // ALTER [COLUMN] name SET DEFAULT text
-    drop_default,
-    set_not_null,
-    drop_not_null,
-    add_check,          // ADD [CONSTRAINT name] CHECK (text)
-    add_foreign_key,    // ADD [CONSTRAINT name] FOREIGN KEY text
-    drop_constraint,    // DROP CONSTRAINT name, of the last two kinds; of UNIQUE and PRIMARY KEY see rebuild_table.hpp
-    add_unique,         // see deferred_unique.hpp; the text: its columns
-    add_exclusion,      // see exclusion.hpp; the text: CREATE INDEX
-    rename_constraint,  // RENAME CONSTRAINT name TO text
-    comment,            // [ALTER [COLUMN] name] COMMENT 'text', or NULL; of the table without a name
-    index_comment,      // ALTER INDEX name COMMENT 'text', or NULL
-    definition,         // SET DEFINITION 'text', a whole CREATE TABLE: see redefinition.hpp
-    expire,             // ALTER [COLUMN] name EXPIRE AFTER 'age' [IN UNIX unit], or EXPIRE NEVER: see expiry_rule.hpp
-  };
-  std::string table;
-  std::string name;  // of the column or constraint; one that is added without gets PostgreSQL's name for it
-  Change change = Change::type;
-  std::string text;
-  std::string value = {};  // what the column's values become, an expression; empty: they stay
-
-  bool is_index() const { return change == Change::add_unique || change == Change::add_exclusion; }
-};
-
-/// nullopt: it is another statement.
-std::optional<AlterTable> parse_alter_table(std::string_view ddl);
-/// What CREATE INDEX of a deferrable or an exclusion constraint asks of the rows that are there; nullopt: it is another statement.
-std::optional<AlterTable> parse_deferred_unique(const ParsedStatement& statement);
 
 /// The table's descriptor after the change. Its rows stay as they are: whether they fit is for unfit_rows() to tell.
 /// Errors: failed, refused, and SQLite's word on the new text.
@@ -78,11 +46,6 @@ struct NamedConstraint {
 };
 /// The CHECKs in the order of the text, then those of `keys` that are the table's; `keys`: all, see foreign_keys().
 std::vector<NamedConstraint> named_constraints(const Table& table, const std::vector<ForeignKey>& keys);
-
-/// What stands behind DEFAULT in a column's definition; empty: it has none.
-TokenSpan default_span(const ParsedStatement& create, std::string_view column);
-/// The columns in the first parentheses of a key's definition, with their collations, as GROUP BY takes them.
-std::string key_terms(const ParsedStatement& s);
 
 /// The column is of this type, which may have a COLLATE behind it. COLLATE decimal goes: it was of the former type, and no text sorts by it.
 /// A last COLLATE with the order of a type (../parse/type_orders.hpp) is for the column's keys, which lose an earlier one.

@@ -237,10 +237,10 @@ KeyDuties duties_of_drop(const Schema& schema, const Table& table, bool asked_fo
 
 /// The column that ALTER TABLE adds refers to another table, and is not NULL in the rows that are there.
 bool adds_filled_reference(const ParsedStatement& s) {
-  const size_t last = s.tokens.size();
-  const size_t value = find_word(s, {0, last}, "DEFAULT") + 1;
-  return s.head.kind == StatementKind::alter && find_word(s, {0, last}, "ADD") < last && find_word(s, {0, last}, "REFERENCES") < last && value < last &&
-         !s.is(value, "NULL");
+  const TableDescriptor added = TableDescriptor::decode(s, s.head.added);
+  if (added.columns.empty() || added.foreign_keys.empty()) return false;
+  const TokenSpan value = added.columns.front().default_value;
+  return !value.empty() && !s.is(value.first, "NULL");
 }
 
 }  // namespace
@@ -251,8 +251,7 @@ KeyDuties key_duties(const Schema& schema, const ParsedStatement& ddl, bool aske
     return table == nullptr ? KeyDuties{} : duties_of_drop(schema, *table, asked_for);
   }
   if (!adds_filled_reference(ddl)) return {};
-  const size_t name = find_word(ddl, {0, ddl.tokens.size()}, "ADD") - 1;
-  const Table* table = schema.find_table(ddl.name(name));
+  const Table* table = schema.find_table(ddl.own_name(ddl.head.name));
   if (table == nullptr) return {};
   Error error{SqlState::foreign_key_violation, "Cannot add a REFERENCES column with non-NULL default value", "add it without DEFAULT, then UPDATE the rows"};
   return {.actions = {}, .checks = {{"SELECT 1 FROM main." + quote_name(table->name) + " LIMIT 1", std::move(error)}}};

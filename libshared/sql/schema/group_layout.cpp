@@ -29,9 +29,12 @@ void enter_group(Table& table, TableGroup group, uint64_t& next_id) {
     table.clustering = Clustering::primary_key;  // SC20 keeps its rowids unique without an index
     return;
   }
-  // SQLite numbers its own automatic indexes from 1.
-  Index index{.id = next_id++,
-              .name = "sqlite_autoindex_" + table.name + "_0",
+  add_key_index(table, next_id++, "sqlite_autoindex_" + table.name + "_0");  // SQLite numbers its own from 1
+}
+
+void add_key_index(Table& table, uint64_t id, const std::string& name) {
+  Index index{.id = id,
+              .name = name,
               .sql = {},
               .unique = true,
               .origin = IndexOrigin::primary_key,

@@ -15,6 +15,8 @@ void leave_group(Table& table);
 /// Gives a changed table, which is in no group, the group that it had `before`. refused: the change drops the tenant column, or sorts it
 /// differently.
 Result<void> inherit_group(Table& table, const Table& before, uint64_t& next_id);
+/// Adds the index that keeps the primary key unique where the keys of the rows do not.
+void add_key_index(Table& table, uint64_t id, const std::string& name);
 
 /// The table and its second copy, as far as they are in groups.
 std::vector<const Table*> grouped_copies(const Table& table);

@@ -5,8 +5,10 @@
 #include <utility>
 
 #include "sql/parse/head.hpp"
+#include "sql/parse/possible_names.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema_text/sqlite_features.hpp"
 
 namespace ddb::sql {
 
@@ -14,11 +16,11 @@ namespace {
 
 using LowerNames = std::set<std::string>;
 
+/// The text may be newer than our grammar, so any word counts.
 bool mentions_any(std::string_view sql, const LowerNames& names) {
-  const ParsedStatement s = parse_statement(names.empty() ? "" : sql);
-  for (size_t i = 0; i < s.tokens.size(); ++i)
-    if (s.is_name(i) && names.contains(to_lower(s.name(i)))) return true;
-  return false;
+  bool found = false;
+  if (!names.empty()) for_each_name(sql, [&](std::string_view name) { found |= names.contains(to_lower(name)); });
+  return found;
 }
 
 LowerNames with_dependent_views(LowerNames names, const Schema& schema) {

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 
 #include "sql/parse/head.hpp"
 #include "sql/parse/statement.hpp"
@@ -11,32 +10,16 @@
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema/shadow_reader.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
 
 namespace {
 
-/// What follows each `keyword` in parentheses, with them; by its tokens, so that layout does not count.
-std::map<std::string, std::string> clauses_after(const ParsedStatement& s, TokenSpan span, std::string_view keyword) {
-  std::map<std::string, std::string> clauses;
-  for (size_t i = span.first; i < span.last; ++i) {
-    if (!s.is(i, keyword) || !s.symbol(i + 1, "(")) continue;
-    const TokenSpan clause{i + 1, skip_parentheses(s, i + 1, span.last)};
-    std::string words;
-    for (size_t at = clause.first; at < clause.last; ++at) words.append(s.at(at)).push_back(' ');
-    clauses.emplace(std::move(words), s.cut(clause));
-  }
-  return clauses;
-}
-
 /// Why the table cannot keep its rows; empty: it can.
 std::string obstacle_to_redefinition(const Table& before, const Table& after) {
   if (!std::ranges::equal(before.columns, after.columns, {}, &Column::name, &Column::name)) return "its columns differ";
-  const ParsedStatement was = parse_statement(before.sql), is = parse_statement(after.sql);
-  const auto generated_by = [](const ParsedStatement& s, const Column& column) {
-    const auto clauses = clauses_after(s, column_definition(s, column.name), "AS");
-    return clauses.empty() ? "" : clauses.begin()->first;
-  };
+  const TableDescriptor &was = descriptor_of(before), &is = descriptor_of(after);
   const auto stored_as = [](const Column& column) {
     return column.affinity == Affinity::integer ? Affinity::numeric : column.affinity;
   };
@@ -44,7 +27,7 @@ std::string obstacle_to_redefinition(const Table& before, const Table& after) {
     const Column &a = before.columns[i], &b = after.columns[i];
     if (stored_as(a) != stored_as(b) || (before.strict && a.affinity != b.affinity)) return "the type of " + a.name + " differs";
     if (a.collation != b.collation) return "the collation of " + a.name + " differs";
-    if (a.generated != b.generated || generated_by(was, a) != generated_by(is, b))
+    if (a.generated != b.generated || !has_same_tokens(was.column(a.name).generation, is.column(b.name).generation))
       return "the expression of " + a.name + " differs";
   }
   if (before.clustering != after.clustering || before.primary_key != after.primary_key ||
@@ -85,17 +68,14 @@ std::vector<std::string> new_constraints(const Table& before, const Table& after
     if (column.not_null && !before.columns[i].not_null && column.id != after.rowid_alias)
       steps.push_back(alter + " ALTER COLUMN " + quote_name(column.name) + " SET NOT NULL");
   }
-  const ParsedStatement was = parse_statement(before.sql), is = parse_statement(after.sql);
-  const auto old_checks = clauses_after(was, {0, was.tokens.size()}, "CHECK");
-  for (const NamedConstraint& check : named_constraints(after, {})) {
-    for (const auto& [words, text] : clauses_after(is, check.text, "CHECK")) {
-      if (old_checks.contains(words)) continue;
-      // Its own name lets the check after the commit find it again, unless an older one has that name.
-      const auto taken = named_constraints(before, {});
-      const bool is_taken = std::ranges::any_of(taken, [&](const auto& one) { return same_name(one.name, check.name); });
-      steps.push_back(
-          fmt::format("{} ADD CONSTRAINT {} CHECK {}", alter, quote_name(check.name + (is_taken ? " (new)" : "")), text));
-    }
+  const auto named = named_constraints(after, {}), taken = named_constraints(before, {});
+  for (size_t i = 0; i < named.size(); ++i) {
+    const std::string &name = named[i].name, &text = descriptor_of(after).checks[i].sql;
+    if (std::ranges::any_of(descriptor_of(before).checks, [&](const auto& old) { return has_same_tokens(old.sql, text); }))
+      continue;
+    // Its own name lets the check after the commit find it again, unless an older one has that name.
+    const bool is_taken = std::ranges::any_of(taken, [&](const auto& one) { return same_name(one.name, name); });
+    steps.push_back(fmt::format("{} ADD CONSTRAINT {} {}", alter, quote_name(is_taken ? name + " (new)" : name), text));
   }
   return steps;
 }

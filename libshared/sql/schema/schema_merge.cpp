@@ -82,13 +82,13 @@ SchemaChanges difference(const Schema& before, const Schema& after) {
   return changes;
 }
 
-Schema changed(Schema schema, const SchemaChanges& changes) {
+Schema changed(Schema schema, const SchemaChanges& changes, const StatedIdentities& stated) {
   ObjectMap namespaces_before;
   for (const uint64_t id : changes.gone) namespaces_before.insert(schema.namespaces.extract(id)), schema.erase(id);
   for (const Table& table : changes.tables) schema.tables.insert_or_assign(table.id, table);
   for (const SchemaObject& object : changes.objects) schema.put(object);
   for (const Trigger& trigger : changes.triggers) schema.triggers.insert_or_assign(trigger.id, trigger);
-  identify_objects(schema, namespaces_before);
+  identify_objects(schema, namespaces_before, stated);
   return schema;
 }
 

@@ -6,13 +6,14 @@
 
 #include "base/result.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/schema_text/stated_identities.hpp"
 
 namespace ddb::sql {
 
 SchemaChanges difference(const Schema& before, const Schema& after);
 
 /// `schema` with `changes`, which were made of it.
-Schema changed(Schema schema, const SchemaChanges& changes);
+Schema changed(Schema schema, const SchemaChanges& changes, const StatedIdentities& stated = {});
 
 /// Ids of tables that are another for who reads or writes them, be it for a trigger, or a foreign key of another table.
 std::set<uint64_t> changed_for_users(const Schema& before, const Schema& after);

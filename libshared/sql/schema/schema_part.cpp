@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "sql/parse/head.hpp"
+#include "sql/parse/possible_names.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -21,9 +23,8 @@ class MentionedNames {
   void add(std::string name) {
     if (!has(name)) set_.insert(names_.emplace_back(std::move(name)));
   }
-  void add_all(const ParsedStatement& s) {
-    for (size_t i = 0; i < s.tokens.size(); ++i)
-      if (s.is_name(i)) add(s.name(i));
+  void add_all(std::string_view sql) {
+    for_each_name(sql, [this](std::string_view name) { add(std::string{name}); });
   }
   bool has(std::string_view name) const { return set_.contains(name); }
   bool has_prefix(std::string_view prefix) const {
@@ -40,8 +41,8 @@ class MentionedNames {
 
 /// RENAME and DROP COLUMN check all views and triggers, and CREATE TABLE AS may read views. Other definitions only store texts.
 bool resolves_views(const ParsedStatement& s) {
-  if (s.head.kind == StatementKind::alter) return !s.is(s.symbol(3, ".") ? 5 : 3, "ADD");
-  return s.head.tag == "CREATE TABLE" && find_word(s, {0, s.tokens.size()}, "AS") < s.tokens.size();
+  if (s.head.kind == StatementKind::alter) return s.head.added.empty();
+  return !s.head.create_as.select.empty();
 }
 
 }  // namespace
@@ -53,21 +54,23 @@ std::optional<Schema> part_for_definition(const Schema& schema, std::string_view
   if (resolves && schema.views.size() + schema.triggers.size() > part_objects_max) return std::nullopt;
 
   MentionedNames names;
-  names.add_all(s);
+  names.add_all(ddl);
   for (const auto& [id, view] : schema.views)
-    if (resolves) names.add_all(parse_statement(view.sql));
+    if (resolves) names.add_all(view.sql);
   for (const auto& [id, trigger] : schema.triggers) {
-    if (resolves) names.add_all(parse_statement(trigger.sql));
+    if (resolves) names.add_all(trigger.sql);
     else if (names.has(trigger.name)) names.add(trigger.table);
   }
   // SQLite's own tables and indexes, like the parts of a full-text table, exist because of objects with other names.
   if (names.has_prefix("sqlite_")) return std::nullopt;
 
   Schema part{.version = schema.version, .next_id = schema.next_id, .tables = {}, .views = {}, .triggers = {}};
-  const bool renames = resolves && names.has("RENAME");  // which rewrites the foreign keys of other tables
+  const bool renames = resolves && s.is(s.head.name.last, "RENAME");  // which rewrites the foreign keys of other tables
+  const auto refers_to_it = [&](const TableDescriptor::ForeignKey& key) { return same_name(key.parent, s.head.object.back()); };
   for (const auto& [id, table] : schema.tables) {
     if (table.text && names.has_prefix(table.name)) return std::nullopt;
-    if (names.has(table.name) || names.has_index_of(table) || (renames && may_name(table.sql, s.head.object.back())))
+    if (names.has(table.name) || names.has_index_of(table) ||
+        (renames && std::ranges::any_of(descriptor_of(table).foreign_keys, refers_to_it)))
       part.tables.share(schema.tables, id);
   }
   for (const auto& [id, view] : schema.objects())

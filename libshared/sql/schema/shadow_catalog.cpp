@@ -52,17 +52,13 @@ Result<void> insert_row(sqlite3* db, const Table& table, const Row& row) {
 std::string table_made(std::string_view ddl) {
   const ParsedStatement s = parse_statement(ddl);
   if (s.head.tag == "CREATE TABLE" && !s.head.object.empty()) return s.head.object.back();
-  const size_t on = s.head.tag == "CREATE INDEX" ? find_word(s, {0, s.tokens.size()}, "ON") : s.tokens.size();
-  return s.is_name(on + 1) ? s.name(on + 1) : "";
+  return s.head.tag == "CREATE INDEX" ? s.own_name(s.head.on_table) : "";
 }
 
 /// The table that a statement makes, changes or drops, or that its index or trigger is on.
 std::string table_defined(const ParsedStatement& s) {
   if (s.head.tag == "CREATE TABLE" || s.head.tag == "ALTER TABLE" || s.head.tag == "DROP TABLE") return s.head.object.empty() ? "" : s.head.object.back();
-  const size_t on =
-      s.head.tag == "CREATE INDEX" || s.head.tag == "CREATE TRIGGER" ? find_word(s, {0, s.tokens.size()}, "ON") : s.tokens.size();
-  const size_t name = s.symbol(on + 2, ".") ? on + 3 : on + 1;
-  return s.is_name(name) ? s.name(name) : "";
+  return s.own_name(s.head.on_table);
 }
 
 /// SQLite 3.52 has such forms. Here they would check no row, so they must come by alter_table.hpp.
@@ -170,11 +166,12 @@ Result<void> ShadowCatalog::load() {
   return {};
 }
 
-Result<Schema> ShadowCatalog::execute_on(const Schema& part, std::string_view ddl, const std::map<std::string, Row>& samples) {
+Result<Schema> ShadowCatalog::execute_on(const Schema& part, std::string_view ddl, const std::map<std::string, Row>& samples,
+                                         const StatedIdentities& stated) {
   const auto small = open(part);
   auto part_after = small ? (*small)->impl_->run(ddl, samples) : std::unexpected(small.error());
   if (!part_after) return part_after;
-  Schema after = changed(impl_->schema, difference(part, *part_after));
+  Schema after = changed(impl_->schema, difference(part, *part_after), stated);
   after.version = part_after->version;
   after.next_id = part_after->next_id;
   impl_->before = std::exchange(impl_->schema, after);
@@ -182,11 +179,11 @@ Result<Schema> ShadowCatalog::execute_on(const Schema& part, std::string_view dd
   return after;
 }
 
-Result<Schema> ShadowCatalog::execute(std::string_view ddl, const std::map<std::string, Row>& samples) {
+Result<Schema> ShadowCatalog::execute(std::string_view ddl, const std::map<std::string, Row>& samples, const StatedIdentities& stated) {
   if (auto done = impl_->settle(); !done) return std::unexpected(done.error());
   if (const auto part = impl_->stays_loaded ? std::nullopt : part_for_definition(impl_->schema, ddl)) {
     if (is_loaded() && ++impl_->statements_on_parts > statements_before_unload) impl_->db.reset();
-    if (!is_loaded()) return execute_on(*part, ddl, samples);
+    if (!is_loaded()) return execute_on(*part, ddl, samples, stated);
   } else if (auto loaded = load(); !loaded) {
     return std::unexpected(loaded.error());
   }
@@ -196,7 +193,7 @@ Result<Schema> ShadowCatalog::execute(std::string_view ddl, const std::map<std::
     if (auto done = impl_->roll_back(); !done) return std::unexpected(done.error());
     return after;
   }
-  identify_objects(*after, impl_->schema.namespaces);
+  identify_objects(*after, impl_->schema.namespaces, stated);
   impl_->before = std::exchange(impl_->schema, *after);
   impl_->can_undo = true;
   return after;

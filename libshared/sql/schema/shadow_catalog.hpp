@@ -13,6 +13,7 @@
 #include "base/result.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/rows.hpp"
+#include "sql/schema_text/stated_identities.hpp"
 
 struct sqlite3;
 
@@ -38,7 +39,7 @@ class ShadowCatalog {
   /// CREATE TABLE AS makes the table alone; its rows are the caller's to insert.
   /// `samples`: one real row each of tables that have rows, by name; they are there while the statement runs, so that SQLite
   /// refuses what rows forbid.
-  Result<Schema> execute(std::string_view ddl, const std::map<std::string, Row>& samples = {});
+  Result<Schema> execute(std::string_view ddl, const std::map<std::string, Row>& samples = {}, const StatedIdentities& stated = {});
   /// Goes back to the schema before the last execute().
   Result<void> undo();
 
@@ -58,7 +59,8 @@ class ShadowCatalog {
  private:
   struct Impl;
   explicit ShadowCatalog(std::unique_ptr<Impl> impl);
-  Result<Schema> execute_on(const Schema& part, std::string_view ddl, const std::map<std::string, Row>& samples);
+  Result<Schema> execute_on(const Schema& part, std::string_view ddl, const std::map<std::string, Row>& samples,
+                            const StatedIdentities& stated);
 
   std::unique_ptr<Impl> impl_;
 };

@@ -23,9 +23,12 @@
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/group_layout.hpp"
 #include "sql/schema/placeholders.hpp"
+#include "sql/schema/rowid_layout.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema/stage_ddl.hpp"
+#include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/sqlite_features.hpp"
 
 namespace ddb::sql {
 
@@ -108,8 +111,7 @@ Result<Collation> known_collation(std::string_view name) {
 Result<Bytes> missing_bytes(const Table& table, const Column& column, const Schema* schema) {
   if (column.default_sql.empty() || column.generated != Generated::no) return Bytes{};
   PrivateDb db;
-  const bool one_word = tokenize(column.default_sql).size() == 2;  // which may be a name that means a text, but not in parentheses
-  const std::string create = "CREATE TABLE d(c " + (column.type.empty() ? "" : quote_name(column.type)) + " DEFAULT " + (one_word ? column.default_sql : "(" + column.default_sql + ")") + ")";
+  const std::string create = "CREATE TABLE d(c " + (column.type.empty() ? "" : quote_name(column.type)) + " DEFAULT " + declared_default(column.default_sql) + ")";
   if (auto done = db.run(create + "; INSERT INTO d DEFAULT VALUES"); !done) return std::unexpected(done.error());
   auto select = Query::prepare(db.get(), "SELECT c FROM d");
   if (!select) return std::unexpected(select.error());
@@ -143,7 +145,9 @@ class TableReader {
     for (const auto step : {&TableReader::read_kind, &TableReader::read_columns, &TableReader::keep_column_ids,
                             &TableReader::read_indexes, &TableReader::read_stage})
       if (auto done = (this->*step)(); !done) return done;
-    return before_ != nullptr ? inherit_group(table_, *before_, next_id_) : Result<void>{};
+    if (before_ == nullptr) return {};
+    inherit_layout(table_, *before_);
+    return inherit_group(table_, *before_, next_id_);
   }
 
  private:
@@ -317,7 +321,7 @@ class TableReader {
     if (before_ == nullptr) return nullptr;
     const auto number = [](const Index& i) { return i.name.substr(i.name.rfind('_') + 1); };
     for (const auto& old : before_->indexes) {
-      if (old.sql.empty() != index.sql.empty()) continue;
+      if (old.sql.empty() != index.sql.empty() || old.origin == IndexOrigin::primary_key) continue;
       if (index.sql.empty() ? number(old) == number(index) : same_name(old.name, index.name)) return &old;
     }
     return nullptr;

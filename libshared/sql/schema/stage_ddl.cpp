@@ -9,38 +9,12 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema_text/create_text.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
 
 namespace {
-
-class Text {
- public:
-  explicit Text(std::string_view text) : text_{text}, tokens_{tokenize(text)} {}
-
-  bool end(size_t i) const { return i >= tokens_.size() || tokens_[i].kind == TokenKind::end; }
-  std::string_view at(size_t i) const { return end(i) ? std::string_view{} : text_.substr(tokens_[i].offset, tokens_[i].size); }
-  bool word(size_t i, std::string_view keyword) const {
-    return !end(i) && tokens_[i].kind == TokenKind::word && equal_nocase(at(i), keyword);
-  }
-  bool symbol(size_t i, std::string_view symbol) const {
-    return !end(i) && tokens_[i].kind == TokenKind::symbol && at(i) == symbol;
-  }
-  size_t end_offset(size_t i) const { return tokens_[i].end(); }
-  /// Of the parenthesis that closes the one at `open`.
-  size_t closing(size_t open) const {
-    size_t depth = 0;
-    for (size_t i = open; !end(i); ++i) {
-      if (symbol(i, "(")) ++depth;
-      if (symbol(i, ")") && --depth == 0) return i;
-    }
-    return tokens_.size() - 1;
-  }
-
- private:
-  std::string_view text_;
-  std::vector<Token> tokens_;
-};
 
 Result<std::string> schema_sql(sqlite3* db, std::string_view type, std::string_view name) {
   auto select = Query::prepare(db, "SELECT sql FROM main.sqlite_schema WHERE type = ?1 AND name = ?2");
@@ -76,26 +50,14 @@ bool hook_errs(const Table& table) {
 /// The same table with rowids: its key is UNIQUE and NOT NULL.
 std::string with_rowid(std::string_view create_table, const Table& table) {
   const ParsedStatement s = parse_statement(create_table);
-  const size_t last = s.tokens.size();
-  size_t open = 0;
-  while (open < last && !s.symbol(open, "(")) ++open;
-  const size_t close = skip_parentheses(s, open, last) - 1;
+  const TableDescriptor declared = TableDescriptor::decode(s, element_list(s));
   Edits edits{create_table};
-  edits.replace(s.tokens[close].end(), create_table.size(), table.strict ? " STRICT" : "");
-  size_t columns = 0;
-  for (size_t first = open + 1, i = first; i <= close; ++i) {
-    if (s.is(i, "PRIMARY") && s.is(i + 1, "KEY")) {
-      const bool directed = s.is(i + 2, "ASC") || s.is(i + 2, "DESC");
-      edits.replace(s.tokens[i].offset, s.tokens[directed ? i + 2 : i + 1].end(), "UNIQUE");
-    }
-    if (i < close && s.symbol(i, "(")) i = skip_parentheses(s, i, close) - 1;
-    if (i < close && !s.symbol(i, ",")) continue;
-    const bool in_key = columns < table.columns.size() && std::ranges::find(table.primary_key, table.columns[columns].id, &KeyColumn::column) != table.primary_key.end();
-    const size_t no = find_word(s, {first, i}, "NOT");  // NULL ON CONFLICT ... is to stay
-    if (in_key && (no == i || !s.is(no + 1, "NULL"))) edits.insert(s.tokens[i - 1].end(), " NOT NULL");
-    ++columns;
-    first = i + 1;
-  }
+  edits.replace(s.tokens[element_list(s).last].end(), create_table.size(), table.strict ? " STRICT" : "");
+  const size_t key = declared.primary_key().body;
+  edits.replace(s.tokens[key].offset, s.tokens[s.is_any(key + 2, {"ASC", "DESC"}) ? key + 2 : key + 1].end(), "UNIQUE");
+  for (const KeyColumn& part : table.primary_key)  // a NOT NULL ON CONFLICT ... is to stay
+    if (const auto& column = declared.columns.at(table.position(part.column)); column.not_nulls.empty())
+      edits.insert(s.tokens[column.tokens.last - 1].end(), " NOT NULL");
   return edits.apply();
 }
 
@@ -130,21 +92,14 @@ Result<std::vector<std::string>> renamed_ddl(sqlite3* db, const Table& table) {
 }  // namespace
 
 std::string store_generated(std::string_view create_table) {
-  const Text text{create_table};
-  std::string stored;
-  size_t copied = 0;  // bytes of the original
-  for (size_t i = 0; !text.end(i); ++i) {
-    // Within a column definition AS ( can only begin what the column is generated from.
-    if (!text.word(i, "AS") || !text.symbol(i + 1, "(")) continue;
-    const size_t close = text.closing(i + 1);
-    stored += create_table.substr(copied, text.end_offset(close) - copied);
-    copied = text.end_offset(close);
-    if (!text.word(close + 1, "STORED")) stored += " STORED";
-    if (text.word(close + 1, "VIRTUAL")) copied = text.end_offset(close + 1);
-    i = close;
+  const ParsedStatement s = parse_statement(create_table);
+  Edits edits{create_table};
+  for (const TableDescriptor declared = TableDescriptor::decode(s, element_list(s)); const auto& column : declared.columns) {
+    if (column.generation.empty() || column.is_stored) continue;
+    const size_t close = column.generation_tokens.last;
+    edits.replace(s.tokens[close].end(), s.tokens[s.is(close + 1, "VIRTUAL") ? close + 1 : close].end(), " STORED");
   }
-  stored += create_table.substr(copied);
-  return stored;
+  return edits.apply();
 }
 
 /// In a database that holds nothing else: a rename has SQLite read every object there is once more.

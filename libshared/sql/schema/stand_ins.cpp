@@ -6,6 +6,7 @@
 #include <array>
 
 #include "sql/parse/head.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/row/query.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 
@@ -65,7 +66,9 @@ void StandIns::add_hidden_columns(const View& view) {
   const auto* const table = object_as<ModuleTable>(view);
   if (table == nullptr || !to_lower(table->module).starts_with("fts")) return;
   const ParsedStatement s = parse_statement(view.sql);
-  const std::string columns{s.cut({0, find_word(s, {0, s.tokens.size()}, "WHERE")})};
+  const auto results = std::ranges::find(s.tree().nodes(), NodeKind::results, &SyntaxNode::kind);
+  if (results == s.tree().nodes().end()) return;
+  const std::string columns{s.cut({0, results->span.last})};
   const std::string drop = "DROP VIEW main." + quote_name(view.name) + ";";
   const std::string wider = columns + ", NULL AS docid, NULL AS rowid, NULL AS " + quote_name(view.name);
   if (sqlite3_exec(db_, (drop + wider).c_str(), nullptr, nullptr, nullptr) == SQLITE_OK) restore_ += drop + view.sql + ";";
@@ -79,27 +82,24 @@ StandIns::~StandIns() {
   for (const auto& [name, columns] : tables_) sqlite3_create_module(db_, name.c_str(), nullptr, nullptr);
 }
 
-/// It may take a name for a function or a table that is none, which does no harm.
 void StandIns::read(std::string_view sql, const Schema& schema) {
   const ParsedStatement s = parse_statement(sql);
   std::multimap<std::string, std::string> aliases;  // and their tables
-  for (size_t i = 1; i < s.tokens.size(); ++i) {
-    if (!s.is_identifier(i) || s.symbol(i - 1, ".") || s.symbol(i + 1, ".")) continue;
-    const std::string name = to_lower(s.name(i));
-    const size_t behind = s.symbol(i + 1, "(") ? skip_parentheses(s, i + 1, s.tokens.size()) : i + 1;
-    if (s.is(i - 1, "COLLATE") && !collation_named(name)) collations_.insert(name);
-    const bool aggregates = s.is(behind, "OVER") || s.is(behind, "FILTER") || s.is(i + 2, "DISTINCT") ||
-                            (behind > i + 2 && find_word(s, {i + 2, behind - 1}, "ORDER") < behind - 1);
-    if (behind > i + 1) functions_[name] |= aggregates;
-    if (!is_of_sessions(name) || schema.find_table(name) != nullptr || schema.find_object(name) != nullptr) continue;
+  for (const SyntaxNode& node : s.tree().nodes()) {
+    const std::string name = to_lower(s.name(node.is(NodeKind::collate) ? node.token + 1 : node.token));
+    if (node.is(NodeKind::collate) && !collation_named(name)) collations_.insert(name);
+    if (node.is(NodeKind::call))  // only an aggregate has ORDER BY, FILTER or OVER
+      functions_[name] |= s.is(node.token + 2, "DISTINCT") || !std::ranges::all_of(node.children, &SyntaxNode::is_expression);
+    if (!node.is_relation() || !is_of_sessions(name) || schema.find_table(name) != nullptr || schema.find_object(name) != nullptr)
+      continue;
     tables_.try_emplace(name);
-    aliases.emplace(s.is(behind, "AS") ? to_lower(s.name(behind + 1)) : name, name);
+    if (node.parent->is(NodeKind::source)) aliases.emplace(to_lower(s.name(label_of(*node.parent))), name);
   }
-  for (size_t i = 1; i + 1 < s.tokens.size(); ++i) {
-    if (!s.symbol(i, ".")) continue;
-    const std::string column = to_lower(s.name(i + 1));
+  for (const SyntaxNode& node : s.tree().nodes()) {
+    if (qualifier_of(node) == SyntaxNode::no_token) continue;
+    const std::string column = to_lower(s.name(node.span.last - 1));
     columns_.insert(column);
-    const auto [first, last] = aliases.equal_range(to_lower(s.name(i - 1)));
+    const auto [first, last] = aliases.equal_range(to_lower(s.name(qualifier_of(node))));
     for (auto at = first; at != last; ++at) tables_[at->second].insert(column);
   }
 }

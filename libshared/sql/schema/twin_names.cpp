@@ -26,6 +26,13 @@ const ObjectIdentity* identity_named(const Schema& schema, std::string_view stor
   return index == nullptr ? nullptr : of(*index);
 }
 
+/// Any of those with this stored name before their arguments; nullptr: there is none.
+const SchemaObject* routine_stored_as(const Schema& schema, std::string_view stored) {
+  for (const auto& [id, routine] : schema.routines)
+    if (routine.name.starts_with(stored) && without_arguments(routine.name) == stored) return &routine;
+  return nullptr;
+}
+
 bool has_place(const Schema& schema, std::string_view stored, const ObjectPlace& place) {
   const ObjectIdentity* const identity = identity_named(schema, stored);
   return identity != nullptr && identity->place() == place;
@@ -50,8 +57,9 @@ bool needs_twin_mark(const Schema& schema, const ObjectPlace& place, std::string
 }  // namespace
 
 ObjectPlace place_of(const Schema& schema, std::string_view stored) {
-  const ObjectIdentity* const identity = identity_named(schema, stored);
-  return identity != nullptr ? identity->place() : implied_place(schema, stored);
+  if (const ObjectIdentity* const identity = identity_named(schema, stored)) return identity->place();
+  const SchemaObject* const routine = routine_stored_as(schema, stored);
+  return routine != nullptr && !routine->identity.name.empty() ? routine->identity.place() : implied_place(schema, stored);
 }
 
 std::string plain_stored_name(const ObjectPlace& place) { return marked_name(place, ""); }
@@ -100,6 +108,11 @@ std::string twin_or_same(const Schema& schema, std::string name) {
   if (stored_spelling(schema, name) == name) return name;
   std::string twin = twin_at(schema, implied_place(schema, name));
   return twin.empty() ? std::move(name) : std::move(twin);
+}
+
+std::string routine_twin_or_same(const Schema& schema, std::string_view name) {
+  if (routine_stored_as(schema, name) != nullptr) return std::string{name};
+  return stored_name_of_routine(schema, implied_place(schema, name));
 }
 
 std::string new_twin_or_same(const Schema& schema, std::string name) {

@@ -31,6 +31,8 @@ bool is_twin(std::string_view name);
 std::string twin_or_same(const Schema& schema, std::string name);
 /// The same for a new one: with a mark if only its case differs from that of another, and one is free.
 std::string new_twin_or_same(const Schema& schema, std::string name);
+/// As twin_or_same(), for a routine without its arguments.
+std::string routine_twin_or_same(const Schema& schema, std::string_view name);
 /// A name, or a text with names in quotes, as PostgreSQL's clients have written it.
 std::string without_twin_marks(std::string text);
 

@@ -17,6 +17,10 @@ DefaultLiteral DefaultLiteral::decode(std::string_view sql) {
   return {equal_nocase(sql, "NULL") ? Kind::null : Kind::other};
 }
 
+std::string declared_default(std::string_view sql) {
+  return tokenize(sql).size() > 2 ? "(" + std::string{sql} + ")" : std::string{sql};
+}
+
 std::string_view recorded_default(std::string_view clause) {
   return clause.starts_with('(') ? clause.substr(1, clause.size() - 2) : clause;
 }

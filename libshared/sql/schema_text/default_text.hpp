@@ -23,6 +23,8 @@ struct DefaultLiteral {
   static DefaultLiteral decode(std::string_view sql);
 };
 
+/// Returns what stands behind DEFAULT for a Column::default_sql. A name means a text there, but not in parentheses.
+std::string declared_default(std::string_view sql);
 /// Returns Column::default_sql for what stands behind DEFAULT.
 std::string_view recorded_default(std::string_view clause);
 

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sql/parse/decoded.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::sql {
@@ -42,6 +43,8 @@ struct ExpressionUses {
   std::vector<std::string> sources = {};  // also of DEFAULTs
   bool is_translated = false;             // as above
   bool orders_labels = false;             // one has ordered_labels()
+  /// The cache of pg/depend/mentions.hpp, whose layer has the grammar of the sources.
+  Decoded<std::optional<std::set<std::string>>> mentions = {};
 
   /// `first`: the token at which the columns begin.
   static ExpressionUses decode(const ParsedStatement& create, size_t first);

@@ -23,4 +23,7 @@ bool may_be_old_constraint(const Table& table, const Index& index);
 /// Whether release 0.4.0 would infer another kind for the object, or other contents if it is a schema.
 bool misleads_earlier_releases(const SchemaObject& object);
 
+/// Whether the source of a view without a binding, which now gives the SQL `again`, still means the view. `has_stars`: among its results.
+bool still_means(const ViewText& view, const std::string& again, const Schema& schema, bool has_stars);
+
 }  // namespace ddb::sql

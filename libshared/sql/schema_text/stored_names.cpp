@@ -42,6 +42,8 @@ ObjectPlace implied_place(const Schema& schema, std::string_view stored) {
 }
 
 std::string_view name_within(const Table& table, std::string_view stored) {
+  for (const Index& index : table.indexes)
+    if (index.name == stored && !index.identity.name.empty()) return index.identity.name;
   const std::string_view prefix = implied_schema(stored);
   const bool is_of_table = !prefix.empty() && table.identity.schema != "public" && same_name(prefix, implied_schema(table.name));
   return without_twin_mark(is_of_table ? stored.substr(prefix.size() + 1) : stored);

@@ -2,7 +2,8 @@
 //
 //   [schema "."] [twin mark] name ["(" types of arguments ")"]
 //
-// Within one Schema each word has one place, and schema/twin_names.hpp finds a word for each place.
+// Within one Schema each word has one place, and schema/twin_names.hpp finds a word for each place. Only that module and
+// identities.hpp may ask what a name implies.
 #pragma once
 
 #include <array>
@@ -22,7 +23,7 @@ constexpr std::array<std::string_view, 3> twin_marks{"~2~", "~3~", "~4~"};
 ObjectPlace implied_place(const Schema& schema, std::string_view stored);
 /// The only schema beside public that the stored name can imply; empty: none.
 std::string_view implied_schema(std::string_view stored);
-/// The own name of a constraint of the table, for its stored one.
+/// The own name of an index or a constraint of the table, for its stored one. A constraint in the table's text has no record.
 std::string_view name_within(const Table& table, std::string_view stored);
 /// "shop.price", for the routine "shop.price(integer)".
 std::string_view without_arguments(std::string_view stored);

@@ -39,10 +39,9 @@ std::array<std::pair<std::string_view, std::string>, 4> key_sequence_marks(const
 /// Reads the elements of CREATE TABLE, each from left to right.
 class TableDecoder {
  public:
-  explicit TableDecoder(std::string_view create) : s_{parse_statement(create)} {}
+  explicit TableDecoder(const ParsedStatement& s) : s_{s} {}
 
-  TableDescriptor run() && {
-    const TokenSpan list = element_list(s_);
+  TableDescriptor run(TokenSpan list) && {
     if (list.empty()) return {};
     out_.comment = comment_behind(s_, list.first - 1);
     out_.is_typed = has_mark(gap_behind(s_, list.first - 1), typed_mark);
@@ -70,13 +69,40 @@ class TableDecoder {
     return {open, at_};
   }
 
-  /// The first word of each item of a list, if one begins here.
-  std::vector<std::string> take_names() {
+  /// The items of a list, if one begins here.
+  std::vector<TokenSpan> take_items() {
     const TokenSpan list = take_parentheses();
+    return list.empty() ? std::vector<TokenSpan>{} : split_row(s_, {list.first + 1, list.last - 1});
+  }
+
+  std::vector<std::string> take_names() {
     std::vector<std::string> names;
-    if (list.empty()) return names;
-    for (const TokenSpan item : split_row(s_, {list.first + 1, list.last - 1})) names.push_back(s_.name(item.first));
+    for (const TokenSpan item : take_items()) names.push_back(s_.name(item.first));
     return names;
+  }
+
+  TokenSpan take_conflict_clause() {
+    const size_t first = at_;
+    if (accept("ON") && accept("CONFLICT")) {
+      out_.has_conflict_clause = true;
+      out_.fails_on_conflict |= same_name(take_name(), "FAIL");
+    }
+    return {first, at_};
+  }
+
+  TokenSpan take_type() {
+    const size_t first = at_;
+    while (at_ < end_ && !s_.is_any(at_, {"CONSTRAINT", "PRIMARY", "NOT", "NULL", "UNIQUE", "CHECK", "DEFAULT", "COLLATE",
+                                          "REFERENCES", "GENERATED", "AS"}))
+      ++at_;
+    return {first, at_};
+  }
+
+  TokenSpan take_default() {
+    const size_t first = at_;
+    if (at_ < end_ && s_.is_any(at_, {"-", "+"})) ++at_;
+    if (take_parentheses().empty() && at_ < end_) ++at_;
+    return {first, at_};
   }
 
   /// A column with its constraints, or constraints of the table, which need no commas between them.
@@ -92,6 +118,8 @@ class TableDecoder {
     const std::string domain = unquote(mark_text(gap_behind(s_, at_), domain_begin).value_or(""));
     out_.columns.push_back({.name = take_name(), .comment = comment_behind(s_, element.first), .domain = domain});
     out_.columns.back().sequence = key_sequence_in(gap_behind(s_, element.first));
+    out_.columns.back().tokens = element;
+    out_.columns.back().type = take_type();
     const auto text = mark_text(s_.cut(element), expiry_begin);
     if (!text) return;
     if (auto rule = parse_expiry_rule(*text)) out_.expiry.emplace_back(*std::move(rule)).column = out_.columns.back().name;
@@ -101,8 +129,10 @@ class TableDecoder {
     const size_t first = at_;
     const std::string name = accept("CONSTRAINT") ? take_name() : std::string{};
     const size_t body = at_;
+    if (body == first + 2) out_.constraint_names.push_back(first + 1);
     TableDescriptor::Constraint* const read = read_constraint(name);
-    if (read == nullptr) return read_other_clause(name, body > first);
+    if (read == nullptr) return read_other_clause(name, first);
+    read->body = body;
     read->name = name;
     read->tokens = {first, at_};
     read->sql = s_.cut({body, at_});
@@ -119,17 +149,34 @@ class TableDecoder {
     return accept("REFERENCES") ? &read_references(std::move(columns)) : nullptr;
   }
 
-  void read_other_clause(const std::string& name, bool is_named) {
+  void read_other_clause(const std::string& name, size_t first) {
     if (s_.is(at_, "NOT") && name == "int4") out_.rowid_type = "int4";
     if (s_.is(at_, "NOT") && name == "int2" && out_.rowid_type.empty()) out_.rowid_type = "int2";
-    if (is_named) return;  // another name may follow
-    if (in_column_ && accept("AS")) out_.columns.back().generation = s_.cut(take_parentheses());
-    else if (take_parentheses().empty()) ++at_;
+    if (in_column_) read_attribute(out_.columns.back(), first);
+    if (at_ == first && take_conflict_clause().empty() && take_parentheses().empty()) ++at_;
+  }
+
+  /// Takes nothing if none begins here.
+  void read_attribute(TableDescriptor::Column& column, size_t first) {
+    if (s_.is(at_ + 1, "NULL") && accept("NOT") && accept("NULL")) {
+      column.not_nulls.push_back({first, take_conflict_clause().last});
+    } else if (accept("DEFAULT")) {
+      column.default_value = take_default();
+    } else if (accept("COLLATE")) {
+      column.collation = take_name();
+      if (column.collate_clause.empty()) column.collate_clause = {at_ - 2, at_};
+    } else if (accept("AS")) {
+      const TokenSpan value = take_parentheses();
+      column.generation = s_.cut(value);
+      column.generation_tokens = {value.first + 1, value.last - 1};
+      column.is_stored = accept("STORED");
+    }
   }
 
   TableDescriptor::Check& read_check(const std::string& name) {
     TableDescriptor::Check& check = out_.checks.emplace_back();
     TokenSpan span = take_parentheses();
+    check.condition = {span.first + 1, span.last - 1};
     const auto key = PartitionColumns::decode(name, s_, span);
     if (key) out_.partition_key = key;
     check.partition = PartitionCheck::decode(s_, span);
@@ -146,10 +193,12 @@ class TableDecoder {
   TableDescriptor::Key& read_key(bool primary) {
     TableDescriptor::Key& key = out_.keys.emplace_back();
     key.primary = primary;
-    key.columns = take_names();
+    key.terms = take_items();
+    for (const TokenSpan term : key.terms) key.columns.push_back(s_.name(term.first));
     if (!key.columns.empty()) key.words = IndexWords::decode(gap_behind(s_, at_ - 2));
     if (!accept("ASC")) accept("DESC");
-    if (accept("ON") && accept("CONFLICT")) take_name();
+    key.conflict_clause = take_conflict_clause();
+    key.replaces = !key.conflict_clause.empty() && s_.is(at_ - 1, "REPLACE");
     accept("AUTOINCREMENT");
     return key;
   }
@@ -170,6 +219,7 @@ class TableDecoder {
         key.says_full = same_name(take_name(), "FULL");
         key.full = key.says_full && has_mark(gap_behind(s_, at_ - 2), full_match_mark);
       } else if (s_.is(s_.is(at_, "NOT") ? at_ + 1 : at_, "DEFERRABLE")) {
+        if (key.deferral.first == 0) key.deferral.first = at_;
         key.deferrable = !accept("NOT");
         accept("DEFERRABLE");
         key.deferred = accept("INITIALLY") && same_name(take_name(), "DEFERRED") && key.deferrable;
@@ -177,6 +227,7 @@ class TableDecoder {
         break;
       }
     }
+    key.deferral = {key.deferral.first == 0 ? at_ : key.deferral.first, at_};
     return key;
   }
 
@@ -192,11 +243,11 @@ class TableDecoder {
     const std::string name = key.name.substr(0, key.name.size() - partial_key_suffix.size());
     const auto check = std::ranges::find(out_.checks, name, &TableDescriptor::Check::name);
     if (check == out_.checks.end()) return {};
-    const size_t open = check->tokens.first + 4;  // CONSTRAINT name CHECK (
+    const size_t open = check->condition.first;
     return s_.symbol(open, "(") ? std::string{s_.cut({open, skip_parentheses(s_, open, check->tokens.last)})} : "";
   }
 
-  const ParsedStatement s_;
+  const ParsedStatement& s_;
   size_t at_ = 0;
   size_t end_ = 0;  // of the element
   bool in_column_ = false;
@@ -205,7 +256,12 @@ class TableDecoder {
 
 }  // namespace
 
-TableDescriptor TableDescriptor::decode(std::string_view create) { return TableDecoder{create}.run(); }
+TableDescriptor TableDescriptor::decode(std::string_view create) {
+  const ParsedStatement s = parse_statement(create);
+  return decode(s, element_list(s));
+}
+
+TableDescriptor TableDescriptor::decode(const ParsedStatement& s, TokenSpan elements) { return TableDecoder{s}.run(elements); }
 
 const TableDescriptor::Column& TableDescriptor::column(std::string_view name) const {
   static const Column none;

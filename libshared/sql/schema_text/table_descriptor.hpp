@@ -37,6 +37,16 @@ struct TableDescriptor {
     std::string domain = {};      // its stored name; empty: none, or an earlier release has declared the column
     std::string generation = {};  // what it is generated from, in parentheses
     KeySequence sequence = {};    // if it is the INTEGER PRIMARY KEY
+    bool is_stored = false;       // it is generated, and says STORED
+    std::string collation = {};   // as in SQLite, the last of several
+
+    // Tokens of the statement. They are empty for what the column lacks.
+    TokenSpan tokens = {};
+    TokenSpan type = {};                    // begins behind the name, even if it is empty
+    TokenSpan default_value = {};           // behind DEFAULT
+    TokenSpan generation_tokens = {};       // within the parentheses
+    TokenSpan collate_clause = {};          // the first
+    std::vector<TokenSpan> not_nulls = {};  // each with its name and ON CONFLICT
   };
 
   struct Constraint {
@@ -48,16 +58,21 @@ struct TableDescriptor {
     /// False: NOT VALID, so older rows may violate a foreign key. They are checked against a CHECK all the same, because a row that
     /// violates one could never be changed.
     bool valid = true;
+    size_t body = 0;  // the token at which `sql` begins
   };
   struct Check : Constraint {
     std::string expression = {};          // in one pair of parentheses
     std::vector<std::string> names = {};  // the words of the expression that may be columns, in their order
     std::optional<PartitionCheck> partition = {};
     bool serves_partitions = false;  // it is a partition's own, or stores the partition key
+    TokenSpan condition = {};        // within the parentheses of CHECK
   };
   struct Key : Constraint {
     bool primary = false;  // else UNIQUE
     IndexWords words = {};
+    std::vector<TokenSpan> terms = {};  // of its list of columns, if it has one
+    TokenSpan conflict_clause = {};
+    bool replaces = false;  // ON CONFLICT REPLACE
   };
   struct ForeignKey : Constraint {
     std::string parent = {};
@@ -69,6 +84,7 @@ struct TableDescriptor {
     bool says_full = false;      // MATCH FULL, which SQLite ignores
     bool full = false;           // and it holds: the columns are all NULL, or none is
     std::string condition = {};  // of a partition's key, in parentheses; empty: it holds for all rows
+    TokenSpan deferral = {};     // from [NOT] DEFERRABLE on; without that, it is empty and at the key's end
   };
 
   // All in the order of the text.
@@ -77,15 +93,20 @@ struct TableDescriptor {
   std::vector<Key> keys = {};
   std::vector<ForeignKey> foreign_keys = {};
   std::vector<ExpiryRule> expiry = {};
+  std::vector<size_t> constraint_names = {};  // the token behind each CONSTRAINT, also of NOT NULL and DEFAULT
 
   std::string comment = {};
   std::string_view rowid_type = {};  // "int4" or "int2": what PostgreSQL's clients see of an INTEGER PRIMARY KEY; empty: int8
   std::optional<PartitionColumns> partition_key = {};
   ExpressionUses uses = {};
-  bool is_typed = false;  // see typed_table.hpp
+  bool is_typed = false;             // see typed_table.hpp
+  bool has_conflict_clause = false;  // a constraint of any kind says ON CONFLICT
+  bool fails_on_conflict = false;    // one says ON CONFLICT FAIL
 
   /// Of any text. A damaged mark counts as none.
   static TableDescriptor decode(std::string_view create);
+  /// Of some columns and constraints, such as Head::added.
+  static TableDescriptor decode(const ParsedStatement& s, TokenSpan elements);
   /// Both return an empty one if there is none.
   const Column& column(std::string_view name) const;
   const Key& primary_key() const;

@@ -198,6 +198,17 @@ Result<void> AccessCommands::give_database(uint64_t role, const std::string& nam
   return begun ? privileges_.add(*database, gift) : begun;
 }
 
+Result<void> AccessCommands::edit_defaults(const DefaultsEdit& edit) {
+  const auto roles = privileges_.roles();
+  const auto main = roles ? privileges_.role_catalog() : std::unexpected(roles.error());
+  if (!main) return std::unexpected(main.error());
+  AccessChange change{.defaults = {edit}};
+  if (edit.role.id != everybody) change.roles.emplace(edit.role.id, edit.role.name);
+  block_.log().give_up();
+  const auto begun = control_.begin(block_.as_of());
+  return begun ? privileges_.add(borrowed(**main), change) : begun;
+}
+
 void AccessCommands::audit(std::string_view tag, const ParsedStatement& s, const Executed& done) const {
   if (settings_.options.audit) settings_.options.audit(tag, audited_name(s), done ? nullptr : &done.error().error);
 }

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sql/access/statement.hpp"
+#include "sql/parse/access_statement.hpp"
 #include "sql/session/transaction_commands.hpp"
 
 namespace ddb::sql {
@@ -19,6 +19,8 @@ class AccessCommands : private SessionContext {
   Executed run(const ParsedStatement& s, const AccessStatement& statement);
   /// As Session::give_database().
   Result<void> give_database(uint64_t role, const std::string& name);
+  /// As Session::edit_defaults().
+  Result<void> edit_defaults(const DefaultsEdit& edit);
   /// SE12: reports the statement's kind and object, and never its text, which may have passwords or values.
   void audit(std::string_view tag, const ParsedStatement& s, const Executed& done) const;
 

@@ -6,6 +6,7 @@
 #include "sql/access/scopes.hpp"
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/change/add_primary_key.hpp"
+#include "sql/parse/sources.hpp"
 #include "sql/read/virtual_table.hpp"
 
 namespace ddb::sql {
@@ -29,10 +30,10 @@ Executed answer_of(const ParsedStatement& s, const SqlResult<void>& done) {
 
 }  // namespace
 
-Executed DefinitionRunner::run(const ParsedStatement& s) {
+Executed DefinitionRunner::run(const ParsedStatement& s, std::span<const Parameter> parameters) {
   const auto may = check_privileges(s);
   Executed defined = answer_of(s, may);
-  if (may) privileges_.while_defining(object_changed_by(s, *txn_.present_schema()), [&] { defined = define(s); });
+  if (may) privileges_.while_defining(object_changed_by(s, *txn_.present_schema()), [&] { defined = define(s, parameters); });
   access_.audit(s.head.tag, s, defined);
   return defined;
 }
@@ -58,8 +59,8 @@ SqlResult<void> DefinitionRunner::check_privileges(const ParsedStatement& s) {
       return permission_error({Code::refused, "must be owner of " + name, {}, {}});
     }
   }
-  for (size_t i = 0; !is_trigger && i + 1 < s.tokens.size(); ++i) {
-    const Table* const parent = s.is(i, "REFERENCES") ? schema->find_table(s.name(i + (s.symbol(i + 2, ".") ? 3 : 1))) : nullptr;
+  for (const DefinitionNames named = DefinitionNames::of(s); const std::string& name : named.parents) {
+    const Table* const parent = schema->find_table(name);
     if (parent != nullptr && !rights.may_some(Right::references, parent->id))
       return permission_error(denied("table", parent->name, Right::references));
   }
@@ -89,8 +90,8 @@ SqlResult<void> DefinitionRunner::lock_ahead(const ParsedStatement& s) {
   return locked ? SqlResult<void>{} : std::unexpected(locked.error());
 }
 
-Executed DefinitionRunner::define(const ParsedStatement& s) {
-  if (Delivery none; work_.temporary().owns(s)) return runner_.run({s.text, {}, &s}, none);
+Executed DefinitionRunner::define(const ParsedStatement& s, std::span<const Parameter> parameters) {
+  if (Delivery none; work_.temporary().owns(s)) return runner_.run({s.text, parameters, &s}, none);
   if (auto may = block_.check_writable(); !may) return std::unexpected(may.error());
   if (auto error = virtual_table(s)) return std::unexpected(to_sql_error(*std::move(error)));
   if (creates_table_of_sqlite(s)) return result_of(s);
@@ -114,7 +115,7 @@ Executed DefinitionRunner::define(const ParsedStatement& s) {
     if (const auto may = clustered_by(*key, *schema, next_id); !may) return std::unexpected(to_sql_error(may.error()));
     return answer_of(s, postpone(s, key->table));
   }
-  if (!s.head.create_as.select.empty()) return commands_.atomically([&] { return copier_.create_as(s); });
+  if (!s.head.create_as.select.empty()) return commands_.atomically([&] { return copier_.create_as(s, parameters); });
   const KeyDuties duties = settings_.foreign_keys ? key_duties(*schema, s, settings_.asked_for_foreign_keys) : KeyDuties{};
   if (duties.empty() && target_of("DROP TABLE", s, *schema) == nullptr) return apply_plain(s);
   return commands_.atomically([&] { return apply_with_duties(s, duties); });
@@ -216,10 +217,12 @@ SqlResult<void> DefinitionRunner::postpone(const ParsedStatement& s, const std::
 
 bool DefinitionRunner::names_postponed_table(const ParsedStatement& s) const {
   const Schema& schema = *work_.schema();
-  for (const PostponedWork& work : block_.postponed())
-    for (size_t i = 0; schema.tables.contains(work.table) && i < s.tokens.size(); ++i)
-      if (s.is_identifier(i) && same_name(s.name(i), schema.tables.at(work.table).name)) return true;
-  return false;
+  std::vector<std::string> names = DefinitionNames::of(s).parents;
+  names.push_back(s.own_name(s.head.on_table.empty() ? s.head.name : s.head.on_table));
+  return std::ranges::any_of(names, [&](const std::string& name) {
+    const Table* const table = schema.find_table(name);
+    return table != nullptr && std::ranges::count(block_.postponed(), table->id, &PostponedWork::table) > 0;
+  });
 }
 
 SqlResult<void> DefinitionRunner::restate(std::span<const Restatement> restatements) {

@@ -25,9 +25,9 @@ class DefinitionRunner : private SessionContext {
         copier_{context, block, runner, checker} {}
 
   /// Checks the privileges, runs the statement, and audits it.
-  Executed run(const ParsedStatement& s);
+  Executed run(const ParsedStatement& s, std::span<const Parameter> parameters = {});
   /// Only runs it: for one that run() has postponed.
-  Executed define(const ParsedStatement& s);
+  Executed define(const ParsedStatement& s, std::span<const Parameter> parameters = {});
   /// 42501: the role may not run this definition or REINDEX.
   SqlResult<void> check_privileges(const ParsedStatement& s);
   /// As Session::lock_definition().

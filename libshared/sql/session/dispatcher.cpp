@@ -81,6 +81,7 @@ Executed Dispatcher::execute_with_newest_schema(const Request& request, Delivery
 Executed Dispatcher::execute_in_turn(const Request& request, Delivery& delivery) {
   name_.forget_if_committed();
   const bool had_turn = turns_.is_taken();
+  if (executor_.prefetcher().is_open() && !had_turn && turns_.is_required()) executor_.prefetcher().close();  // PF2
   const auto turned = turns_.take_for(request);
   auto answer = turned ? dispatch(request, delivery) : std::unexpected(to_sql_error(turned.error()));
   system_tables_.update_counters(answer);
@@ -134,7 +135,7 @@ Executed Dispatcher::dispatch_command(const ParsedStatement& s, const Request& r
   if (const auto retyping =
           defines && !settings_.options.converts_values ? with_converted_rows(s, *txn_.present_schema()) : std::nullopt)
     return definitions_.run(parse_statement(*retyping));
-  if (defines) return definitions_.run(s);
+  if (defines) return definitions_.run(s, request.parameters);
   switch (s.head.kind) {
     case StatementKind::empty: return result_of(s);
     case StatementKind::analyze:
@@ -153,6 +154,7 @@ Executed Dispatcher::dispatch_command(const ParsedStatement& s, const Request& r
 }
 
 Executed Dispatcher::dispatch_pragma(const ParsedStatement& s, const Request& request, Delivery& delivery) {
+  if (auto wrong = pragma_syntax_error(s)) return std::unexpected(*std::move(wrong));
   const bool repairs = s.head.pragma.name == "type_repair";
   if (!repairs && s.head.pragma.name != "type_check") return pragmas_.run(s, delivery, request.options);
   if (repairs && (block_.is_open() || stack_.is_running()))

@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include "sql/parse/sql_error.hpp"
+#include "sql/parse/written_names.hpp"
 #include "sql/statistics/statistics.hpp"
 
 namespace ddb::sql {
@@ -77,10 +78,7 @@ SqlResult<Outcome> pragma_mechanisms(const ParsedStatement& s, Executor& executo
     return outcome;
   }
   Mechanisms on;
-  const ParsedStatement list = parse_statement(pragma.value);
-  for (size_t i = 0; i < list.tokens.size(); ++i) {
-    const std::string name = to_lower(list.at(i));
-    if (name == ",") continue;
+  for (const std::string& name : listed_names(to_lower(pragma.value))) {
     const auto mechanism = find_mechanism(name);
     if (!mechanism)
       return std::unexpected(to_sql_error(

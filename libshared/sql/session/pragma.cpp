@@ -133,4 +133,13 @@ SqlResult<Outcome> run_pragma(const ParsedStatement& s, Executor& executor, bool
   return outcome;
 }
 
+std::optional<SqlError> pragma_syntax_error(const ParsedStatement& s) {
+  const size_t stray = s.head.pragma.stray;
+  if (stray == 0) return std::nullopt;
+  if (stray >= s.tokens.size()) return to_sql_error({SqlState::syntax_error, "incomplete input"});
+  SqlError error = to_sql_error({SqlState::syntax_error, "near \"" + std::string{s.at(stray)} + "\": syntax error"});
+  error.position = position_at(s.text, s.tokens[stray].offset);
+  return error;
+}
+
 }  // namespace ddb::sql

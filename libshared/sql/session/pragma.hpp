@@ -24,4 +24,7 @@ bool shows_module(const std::set<std::string>* hidden, const Value& name);
 /// ANALYZE, which refreshes statistics, and REINDEX, which makes sure that indexes and rows say the same.
 SqlResult<Outcome> run_analyze(const ParsedStatement& s, Executor& executor, Catalog& catalog);
 
+/// SQLite's error for a PRAGMA with a wrong syntax; nullopt for all other statements. SQLite cannot be asked: it runs a PRAGMA as it parses it.
+std::optional<SqlError> pragma_syntax_error(const ParsedStatement& s);
+
 }  // namespace ddb::sql

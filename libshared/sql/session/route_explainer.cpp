@@ -5,6 +5,7 @@
 
 #include "sql/execute/batch_runner.hpp"
 #include "sql/execute/fragment_runner.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/read/table_cache.hpp"
 #include "sql/row/index_entries.hpp"
@@ -33,12 +34,12 @@ std::optional<Detail> read_detail(std::string_view text) {
 
 /// The table that goes by a name in the statement.
 const Table* table_named(const ParsedStatement& s, const Schema& schema, const std::string& name) {
-  for (size_t i = 0; i + 1 < s.tokens.size(); ++i) {
-    const Table* table = s.is_name(i) ? schema.find_table(s.name(i)) : nullptr;
-    const size_t alias = s.is(i + 1, "AS") ? i + 2 : i + 1;
-    if (table != nullptr && alias < s.tokens.size() && s.is_name(alias) && same_name(s.name(alias), name)) return table;
+  for (const SyntaxNode& node : s.tree().nodes()) {
+    if (!node.is(NodeKind::source) || !node[0].is_relation() || !same_name(s.name(node.token), name)) continue;
+    if (const Table* const table = schema.find_table(s.name(node[0].token))) return table;
   }
-  return schema.find_table(name);
+  const DmlHead change = explained_head(s).dml;
+  return schema.find_table(same_name(change.alias, name) ? change.table : name);
 }
 
 }  // namespace

@@ -39,7 +39,7 @@ Result<std::vector<std::string>> check_queries(const Schema& schema, const Table
 SqlError duplicate_error(const AlterTable& unique) {
   ErrorFacts key{.table = unique.table};
   const ParsedStatement names = parse_statement(unique.text);
-  for (const TokenSpan term : split_row(names, {0, names.tokens.size()})) key.columns.push_back(names.name(term.first));
+  for (const TokenSpan term : split_row(names, names.all())) key.columns.push_back(names.name(term.first));
   return to_sql_error(duplicate_key_error(std::move(key), "two rows have the same values"));
 }
 

@@ -53,6 +53,7 @@ Executed StatementRunner::run_alone(const Request& request, Delivery& delivery, 
     }
     if (outcome) return delivery.finish(std::move(outcome));
     const Error& why = outcome.error().error;
+    if (why.code == Code::conflict) executor_.note_conflict();
     const bool rowid_is_taken =
         why.code == Code::exists && work_.stages().drawn(why.detail);  // by a row that has brought its own
     const bool retries =
@@ -195,7 +196,14 @@ SqlResult<void> StatementRunner::replay(env::HeldLocks locks) {
     return refuse(SqlState::general_error, "the transaction would not come out the same");
   const Restore counters{counters_.values(), block_.log().counters_at_start()};
   const AttemptScope scope{watcher_};
-  for (size_t i = 0; done && i < entries.size(); ++i) done = replay(entries[i]);
+  Prefetcher& prefetcher = executor_.prefetcher();
+  const auto upcoming = [&](size_t i) { return Upcoming{entries[i].sql, entries[i].parameters, entries[i].options.locks}; };
+  prefetcher.close();
+  for (size_t i = 0; done && i < entries.size(); ++i) {
+    prefetcher.announce_among(this, i, entries.size(), upcoming);
+    done = replay(entries[i]);
+  }
+  prefetcher.end(this);
   (void)scope.undo();  // the client has had their notices
   return done;
 }

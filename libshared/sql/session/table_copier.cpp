@@ -14,13 +14,13 @@ Executed TableCopier::undo_on_failure(const ParsedStatement& s, Draft::Mark mark
   return std::unexpected(done.error());
 }
 
-SqlResult<void> TableCopier::fill(const std::string& insert) {
+SqlResult<void> TableCopier::fill(const std::string& insert, std::span<const Parameter> parameters) {
   const Restore counters{counters_.values(), counters_.values()};
-  const auto filled = runner_.count_rows({.sql = insert, .options = {.fills_new_table = true}});
+  const auto filled = runner_.count_rows({.sql = insert, .parameters = parameters, .options = {.fills_new_table = true}});
   return filled ? SqlResult<void>{} : std::unexpected(filled.error());
 }
 
-Executed TableCopier::create_as(const ParsedStatement& s) {
+Executed TableCopier::create_as(const ParsedStatement& s, std::span<const Parameter> parameters) {
   const CreateAsHead& head = s.head.create_as;
   if (auto begun = block_.begin_statement(); !begun) return std::unexpected(begun.error());
   if (head.if_not_exists && work_.schema()->find_table(head.table) != nullptr) return result_of(s);
@@ -30,7 +30,7 @@ Executed TableCopier::create_as(const ParsedStatement& s) {
   if (auto defined = executor_.schema_editor().define(*create); !defined) return std::unexpected(defined.error());
   SqlResult<void> filled;
   const std::string insert = fmt::format("INSERT INTO main.{} {}", quote_name(head.table), s.cut(head.select));
-  privileges_.while_defining(work_.schema()->find_table(head.table)->id, [&] { filled = fill(insert); });
+  privileges_.while_defining(work_.schema()->find_table(head.table)->id, [&] { filled = fill(insert, parameters); });
   return undo_on_failure(s, mark, filled);
 }
 

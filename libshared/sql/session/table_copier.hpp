@@ -13,13 +13,13 @@ class TableCopier : private SessionContext {
   TableCopier(const SessionContext& context, TransactionBlock& block, StatementRunner& runner, RowChecker& checker)
       : SessionContext{context}, block_{block}, runner_{runner}, checker_{checker} {}
 
-  Executed create_as(const ParsedStatement& s);
+  Executed create_as(const ParsedStatement& s, std::span<const Parameter> parameters);
   /// For a statement that rebuild_for() accepts.
   Executed rebuild(const ParsedStatement& s);
 
  private:
   SqlResult<std::string> definition_for_query(const ParsedStatement& s);
-  SqlResult<void> fill(const std::string& insert);
+  SqlResult<void> fill(const std::string& insert, std::span<const Parameter> parameters = {});
   SqlResult<void> copy(const TableRebuild& table);
   SqlResult<void> check_new_values(const TableRebuild& table);
   Executed undo_on_failure(const ParsedStatement& s, Draft::Mark mark, const SqlResult<void>& done);

@@ -20,7 +20,8 @@ void TransactionBlock::close() {
   settings_.options.unique_check = unique_check_;
   origin_.reset();
   as_of_ = {};
-  log_.clear();
+  log_.give_up();
+  log_.truncate(0);
   work_.sequences().drawn().record(false);
   postponed_.clear();
 }

@@ -7,7 +7,7 @@
 
 #include "codec/archive.hpp"
 #include "codec/crc.hpp"
-#include "codec/selector.hpp"
+#include "codec/selected_row.hpp"
 #include "sql/row/row_decoder.hpp"
 #include "sql/row/row_expressions.hpp"
 #include "sql/row/spans.hpp"

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sql/parse/sql_error.hpp"
+#include "sql/parse/syntax_tree.hpp"
 
 namespace ddb::sql {
 
@@ -21,15 +22,13 @@ std::string more_marks(size_t count) {
 }
 
 bool is_call_with_literals(const ParsedStatement& s) {
-  if (s.tokens.size() < 3 || s.tokens.front().kind != TokenKind::word || !s.symbol(1, "(") || !s.symbol(s.tokens.size() - 1, ")"))
-    return false;
-  for (size_t i = 2; i + 1 < s.tokens.size(); ++i) {
-    const TokenKind kind = s.tokens[i].kind;
-    const bool literal =
-        kind == TokenKind::integer || kind == TokenKind::real || kind == TokenKind::string || kind == TokenKind::blob;
-    if (!literal && !s.is(i, "NULL") && !s.symbol(i, ",") && !s.symbol(i, "-") && !s.symbol(i, "+")) return false;
-  }
-  return true;
+  return !s.tokens.empty() && !s.tree().may_have(s.all(), [&](const SyntaxNode& node) {
+    if (node.parent == nullptr)
+      return !node.is(NodeKind::call) || s.tokens[0].kind != TokenKind::word || s.is_any(2, {"ALL", "DISTINCT"});
+    if (node.is(NodeKind::unary)) return !s.is_any(node.token, {"-", "+"});
+    return !node.is(NodeKind::literal) || s.tokens[node.token].kind == TokenKind::parameter ||
+           (s.is_identifier(node.token) && !s.is(node.token, "NULL"));
+  });
 }
 
 }  // namespace

@@ -7,10 +7,10 @@
 
 #include "sql/condition/volatile_calls.hpp"
 #include "sql/parse/assignments.hpp"
-#include "sql/parse/possible_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
@@ -43,11 +43,11 @@ bool is_for(const TriggerHead& trigger, const std::vector<std::string>* set) {
 
 /// SELECT set_new('column', value), set_new(...) [WHERE condition]
 void read_statement(const ParsedStatement& s, TokenSpan statement, const std::string& when, std::vector<NewValues>& out) {
-  if (!sets_new_values(s, statement)) return;
-  const size_t where = find_word(s, statement, "WHERE");
-  const std::string condition = where < statement.last ? std::string{s.cut({where + 1, statement.last})} : "";
+  const SyntaxNode* const select = sets_new_values(s, statement) ? s.tree().at(statement.first) : nullptr;
+  if (select == nullptr) return;
+  const std::string condition{s.cut(select->span_of(NodeKind::where))};
   NewValues& all = out.emplace_back(NewValues{.values = {}, .condition = joined(when, condition)});
-  for (const TokenSpan one : split_row(s, {statement.first + 1, where})) {
+  for (const TokenSpan one : split_row(s, select->span_of(NodeKind::results))) {
     if (!s.is(one.first, internal::new_values_function) || !s.symbol(one.first + 1, "(") || !s.symbol(one.first + 3, ","))
       continue;
     const size_t close = skip_parentheses(s, one.first + 1, one.last) - 1;
@@ -137,9 +137,10 @@ std::string in_update(const std::string& text, const std::map<std::string, std::
 
 bool mentions(const NewValues& one, const std::string& lower_column) {
   const auto has = [&](const std::string& text) {
-    bool found = false;
-    for_each_name(text, [&](std::string_view name) { found |= equal_nocase(name, lower_column); });
-    return found;
+    const ParsedStatement s = parse_statement(text);
+    return s.tree().may_have(s.all(), [&](const SyntaxNode& node) {
+      return node.is(NodeKind::column) && same_name(s.name(node.token), lower_column);
+    });
   };
   return has(one.condition) || std::ranges::any_of(one.values, [&](const auto& value) { return has(value.second); });
 }

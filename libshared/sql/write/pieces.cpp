@@ -127,9 +127,10 @@ std::optional<SplitInsert> split_insert(const ParsedStatement& s, const Head& he
   const bool from_query = head.kind == StatementKind::insert && !d.source.empty() && d.rows.empty() && !d.default_values;
   if (!from_query || !d.upsert.empty() || needs_claims(d, table)) return std::nullopt;
   if (!d.with.empty() && !s.is_any(d.source.first, {"SELECT", "VALUES"})) return std::nullopt;
-  for (size_t i = d.source.last; i < s.tokens.size(); ++i) {
-    if (s.tokens[i].kind == TokenKind::parameter) return std::nullopt;  // beside those of a row
-  }
+  const auto is_parameter = [&](const SyntaxNode& node) {
+    return node.is(NodeKind::literal) && s.tokens[node.token].kind == TokenKind::parameter;
+  };
+  if (s.tree().may_have(d.returning, is_parameter)) return std::nullopt;  // beside those of a row
   const std::string with = d.with.empty() ? "" : edits.apply(first_byte_of(s, d.with), byte_after(s, d.with)) + " ";
   const std::string rows{internal::source_table};
   SplitInsert out;

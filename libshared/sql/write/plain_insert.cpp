@@ -15,8 +15,8 @@ bool are_parameters(const ParsedStatement& s, const DmlHead& head, size_t width)
   const auto is_next = [&](size_t token) { return ++number, s.at(token) == "?" || s.at(token) == "?" + std::to_string(number); };
   for (const TokenSpan row : head.rows) {
     if (row.last - row.first != 2 * width - 1) return false;
-    for (size_t at = row.first; at < row.last; at += 2)
-      if (!is_next(at) || (at > row.first && !s.symbol(at - 1, ","))) return false;
+    for (const TokenSpan value : split_row(s, row))
+      if (value.last != value.first + 1 || !is_next(value.first)) return false;
   }
   return !head.rows.empty() && head.rows.back().last + 1 == head.source.last;
 }

@@ -5,6 +5,7 @@
 
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -15,8 +16,8 @@ bool has_plain_stage(const Table& table, const Schema& schema, bool but_checks) 
       (table.has_rowid() && rowid_name(table).empty()) || std::ranges::any_of(table.columns, generated) ||
       std::ranges::any_of(table.indexes, computed) || !schema.triggers_of(table.name).empty())
     return false;
-  const ParsedStatement create = parse_statement(table.sql);
-  return (but_checks || !create.contains(create.all(), "CHECK")) && !create.contains(create.all(), "CONFLICT");
+  const TableDescriptor& declared = descriptor_of(table);
+  return (but_checks || declared.checks.empty()) && !declared.has_conflict_clause;
 }
 
 /// SQLite leaves the two ends of the range as they are.

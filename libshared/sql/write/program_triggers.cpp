@@ -7,6 +7,7 @@
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/spill_queue.hpp"
 #include "sql/schema/alter_table.hpp"
@@ -18,11 +19,9 @@ namespace ddb::sql {
 
 namespace {
 
-using Change = ProgramTriggers::Change;
-
 constexpr uint64_t first_temporary_trigger = uint64_t{1} << 63;  // above the ids of all triggers of a schema
 
-bool is_fired_by(const TriggerSet::One& one, Timing timing, const Change& change) {
+bool is_fired_by(const TriggerSet::One& one, Timing timing, const TriggerEvent& change) {
   return one.traits.each_row != change.is_statement() && one.is_for(timing, change.event, change.assigned);
 }
 
@@ -47,11 +46,9 @@ void follow_generated_columns(TriggerSet& set, const Table& table) {
         one.columns.clear();
         break;
       }
-      const ParsedStatement create = parse_statement(table.sql);
-      const TokenSpan whole = column_definition(create, column->name);
-      const size_t open = find_word(create, whole, "AS") + 1;
-      for (size_t i = open, end = skip_parentheses(create, open, whole.last); i < end; ++i)
-        if (create.is_identifier(i) && !create.symbol(i + 1, "(")) one.columns.push_back(create.name(i));
+      const ParsedStatement value = parse_statement(descriptor_of(table).column(name).generation);
+      for (const SyntaxNode& node : value.tree().nodes())
+        if (node.is(NodeKind::column)) one.columns.push_back(value.name(node.token));
     }
   }
 }
@@ -67,11 +64,11 @@ class TransitionTables {
  public:
   explicit TransitionTables(ProgramTriggers::Statement& statement) : statement_{statement} {}
 
-  SqlResult<const Transitions*> of(const Change& change) {
+  SqlResult<const Transitions*> of(const TriggerEvent& change) {
     const auto [at, is_new] = tables_.try_emplace({change.triggers->relation, change.event});
     Transitions& tables = at->second;
     if (!is_new) return &tables;
-    const auto loaded = for_each_row(statement_, [&](const Change& row) -> SqlResult<void> {
+    const auto loaded = for_each_row(statement_, [&](const TriggerEvent& row) -> SqlResult<void> {
       if (row.event != change.event || row.triggers->relation != change.triggers->relation) return {};
       auto pushed = row.old_row.empty() ? Result<void>{} : tables.old_rows.push(pack_values(row.old_row));
       if (pushed && !row.new_row.empty()) pushed = tables.new_rows.push(pack_values(row.new_row));

@@ -87,6 +87,7 @@ class Stages {
   /// Makes the stages that a statement on `table` (or view) needs, those of its triggers' targets included.
   /// `claims`: rows that conflict must be found (ST2). Between statements.
   Result<void> prepare(const std::string& table_or_view, bool claims) { return stages_.prepare(table_or_view, claims); }
+  std::shared_ptr<OneRowTable> one_row(uint64_t table) { return stages_.one_row(table); }
 
   /// A trigger that is prepared changes a module's table (read/virtual_table.hpp), which keeps its data in this one.
   bool is_shadow_table(uint64_t table) const { return stages_.is_shadow_table(table); }

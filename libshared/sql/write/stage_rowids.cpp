@@ -13,11 +13,11 @@ IndexEntry rowid_claim(const Table& table, int64_t rowid) {
 
 StageRowids::OfTable::OfTable(const Table* of) : table{of}, course{.last = static_cast<uint64_t>(last_drawn_rowid(*of))} {}
 
-Result<int64_t> StageRowids::OfTable::next(RowIds& ids) {
+Result<int64_t> StageRowids::OfTable::next(RowIds& ids, const DrawnNumbers& numbers) {
   if (course.last == Course{}.last) return ids.next(table->id, table->autoincrement);
   const auto given = ids.next(table->id, course, table->autoincrement);
   if (given && *given) return **given;
-  const auto goes_on = given ? has_outgrown_type(ids, *table) : std::unexpected(given.error());
+  const auto goes_on = given ? may_outgrow_type(ids, *table, numbers.is_strict) : std::unexpected(given.error());
   if (!goes_on || !*goes_on) return std::unexpected(goes_on ? rowids_used_up(*table) : goes_on.error());
   course = {};
   return ids.next(table->id, table->autoincrement);
@@ -81,7 +81,7 @@ Result<void> StageRowids::fill(OfTable& own, size_t count) {
   if (has_other_key && own.fresh.empty()) {
     if (auto may = used_.before_drawing(*own.table); !may) return std::unexpected(may.error());
   }
-  const auto fresh = [&] { return own.next(row_ids_); };
+  const auto fresh = [&] { return own.next(row_ids_, numbers_); };
   while (own.reserved.size() < count) {
     const auto earlier = watcher_ != nullptr ? watcher_->earlier_rowid(own.table->id) : std::nullopt;
     // A watcher remembers rowids itself, and two records of them would give one twice.
@@ -115,7 +115,7 @@ void StageRowids::note_drawn(OfTable& own, const RowView& row) {
   constexpr size_t drawn_max = 65'536;  // further keys are looked up like those that rows bring
   if (drawn_.size() >= drawn_max) return;
   const auto note_singly = [&](const Table& table) {
-    if (table.primary_key != own.table->primary_key) return;  // a copy for ADD PRIMARY KEY
+    if (table.rowid_alias == 0 && !table.primary_key.empty()) return;  // this copy is stored by another key
     if (const auto key = row_key(table, row)) drawn_[*key] = *key;
     if (table.rowid_alias == 0) return;
     const Bytes claim = rowid_claim(table, row.rowid).key;

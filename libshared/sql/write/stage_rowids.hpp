@@ -60,7 +60,7 @@ class StageRowids {
   struct OfTable {
     explicit OfTable(const Table* of);
     /// Returns an unused rowid. Fails as RowIds::next(), and with rowids_used_up().
-    Result<int64_t> next(RowIds& ids);
+    Result<int64_t> next(RowIds& ids, const DrawnNumbers& numbers);
 
     const Table* table;
     Course course;                   // ends with the key's type

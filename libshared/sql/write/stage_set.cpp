@@ -9,8 +9,11 @@
 #include "sql/parse/foreign_messages.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/function_library.hpp"
+#include "sql/row/one_row_table.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema_text/create_text.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 #include "sql/write/pieces.hpp"
 #include "sql/write/typed_values.hpp"
 
@@ -68,11 +71,11 @@ std::string with_guarded_checks(sqlite3* db, const Schema& schema, std::string c
   const ParsedStatement s = parse_statement(create);
   VolatileCalls calls{db, schema, s};
   Edits edits{create};
-  for (size_t i = 0; i < s.tokens.size(); ++i) {
-    const size_t behind = s.is(i, "CHECK") ? skip_parentheses(s, i + 1, s.tokens.size()) : i;
-    if (behind <= i + 1 || !(calls_routine(s.cut({i, behind})) || calls.in({i + 1, behind}))) continue;
-    edits.insert(s.tokens[i + 1].end(), std::string{check_guard});
-    edits.insert(s.tokens[behind - 1].offset, std::string{check_guard_end});
+  for (const TableDescriptor table = TableDescriptor::decode(s, element_list(s)); const auto& check : table.checks) {
+    const TokenSpan whole{check.condition.first - 1, check.condition.last + 1};
+    if (!calls_routine(s.cut(whole)) && !calls.in(whole)) continue;
+    edits.insert(s.tokens[whole.first].end(), std::string{check_guard});
+    edits.insert(s.tokens[whole.last - 1].offset, std::string{check_guard_end});
   }
   return edits.apply();
 }
@@ -82,6 +85,14 @@ std::string with_guarded_checks(sqlite3* db, const Schema& schema, std::string c
 Stage* StageSet::find(uint64_t table) const {
   const auto found = stages_.find(table);
   return found != stages_.end() ? found->second.get() : nullptr;
+}
+
+std::shared_ptr<OneRowTable> StageSet::one_row(uint64_t table) {
+  Stage& stage = at(table);
+  if (stage.one_row == nullptr)
+    stage.one_row = std::make_shared<OneRowTable>(db_, *stage.table,
+                                                  std::string{internal::one_row_table} + std::to_string(++one_row_tables_));
+  return stage.one_row;
 }
 
 Result<void> StageSet::use_schema(const Schema& schema) {

@@ -23,6 +23,8 @@
 
 namespace ddb::sql {
 
+class OneRowTable;
+
 struct Stage {
   const Table* table;
   std::string name;  // t$w
@@ -41,6 +43,7 @@ struct Stage {
   Query remove = {};                       // of that: takes a row off the stage
   size_t dry_rows = 0;                     // of the dry pass
   size_t dry_draws = 0;
+  std::shared_ptr<OneRowTable> one_row = {};  // once a plan needs it
 };
 
 /// Borrows its arguments. Not thread-safe.
@@ -64,6 +67,8 @@ class StageSet {
   const std::map<uint64_t, std::unique_ptr<Stage>>& all() const { return stages_; }
   /// Of a table that is prepared.
   Stage& at(uint64_t table) const { return *stages_.at(table); }
+  /// The same. Plans share it, because SQLite prepares all statements again when a virtual table is dropped.
+  std::shared_ptr<OneRowTable> one_row(uint64_t table);
   /// nullptr: there is none.
   Stage* find(uint64_t table) const;
   /// A trigger's statement needs claims, whatever the statement that fires it says.
@@ -88,6 +93,7 @@ class StageSet {
   std::map<std::string, std::vector<std::string>> triggers_ready_;
   std::vector<std::string> view_triggers_;  // to drop with the schema
   std::set<uint64_t> shadow_tables_;
+  uint64_t one_row_tables_ = 0;
   int64_t text_slot_ = 0;  // in the totals of full-text tables; zero: none is drawn yet
   bool triggers_ = true;
   bool always_claims_ = false;

@@ -6,7 +6,6 @@
 
 #include "base/assert.hpp"
 #include "sql/parse/effects.hpp"
-#include "sql/parse/possible_names.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/query.hpp"
 
@@ -40,9 +39,7 @@ bool Temporary::owns(const ParsedStatement& ddl) const {
   // What is created is where its table is; a table or view, in main unless it says otherwise.
   if (head.kind != StatementKind::create) return owns(schema, head.object.back());
   if (is_temp(schema)) return true;
-  const size_t on = find_word(ddl, {0, ddl.tokens.size()}, "ON");
-  const bool has_table = head.tag == "CREATE INDEX" || head.tag == "CREATE TRIGGER";
-  return has_table && schema.empty() && on + 1 < ddl.tokens.size() && owns("", ddl.name(on + 1));
+  return !head.on_table.empty() && schema.empty() && owns("", ddl.name(head.on_table.first));
 }
 
 Result<void> Temporary::run(const std::string& sql) const {
@@ -94,12 +91,8 @@ bool Temporary::has_view() const {
 
 bool Temporary::calls_routine() const {
   const auto query = used_ ? Query::prepare(db_, "SELECT sql FROM temp.sqlite_schema WHERE sql IS NOT NULL") : Query{};
-  while (query && *query && query->step() == SQLITE_ROW) {
-    const std::string create = query->text(0);
-    if (!may_name(create, call_function)) continue;
-    const ParsedStatement s = parse_statement(create);
-    if (effects_of(s, s.all()).calls_routine) return true;
-  }
+  while (query && *query && query->step() == SQLITE_ROW)
+    if (sql::calls_routine(query->text(0))) return true;
   return false;
 }
 

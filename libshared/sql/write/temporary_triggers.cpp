@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "sql/parse/relation_names.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
@@ -17,26 +18,11 @@ namespace {
 constexpr std::string_view trigger_definitions = "main.\"$triggers\"";
 constexpr uint64_t first_trigger_id = uint64_t{1} << 62;  // above those of stored objects
 
-/// The token of the trigger's own name, and those of its table.
-struct TriggerNames {
-  size_t name = 0;
-  TokenSpan host;
-
-  explicit TriggerNames(const ParsedStatement& s) {
-    name = find_word(s, {0, s.tokens.size()}, "TRIGGER") + 1;
-    if (s.is(name, "IF")) name += 3;
-    if (s.symbol(name + 1, ".")) name += 2;
-    const size_t on = find_word(s, {name + 1, s.tokens.size()}, "ON");
-    host = {on + 1, on + (s.symbol(on + 2, ".") ? 4 : 2)};
-  }
-  bool is_qualified() const { return host.last - host.first > 1; }
-};
-
 /// The trigger under another name, on `host`.
 std::string renamed_trigger(const ParsedStatement& s, std::string_view name, std::string_view host) {
-  const TriggerNames names{s};
-  return fmt::format("CREATE TEMP TRIGGER IF NOT EXISTS {} {} {} {}", quote_name(name), s.cut({names.name + 1, names.host.first}),
-                     quote_name(host), s.cut({names.host.last, s.tokens.size()}));
+  return fmt::format("CREATE TEMP TRIGGER IF NOT EXISTS {} {} {} {}", quote_name(name),
+                     s.cut({s.head.name.last, s.head.on_table.first}), quote_name(host),
+                     s.cut({s.head.on_table.last, s.tokens.size()}));
 }
 
 /// Empty: there is none.
@@ -102,11 +88,11 @@ Result<std::optional<std::string>> TemporaryTriggers::translate(const ParsedStat
 }
 
 Result<std::optional<std::string>> TemporaryTriggers::create(const ParsedStatement& s, const Schema& schema) const {
-  const TriggerNames names{s};
-  if (find_word(s, {names.host.last, s.tokens.size()}, "BEGIN") >= s.tokens.size())
+  const TokenSpan on = s.head.on_table;
+  if (s.head.name.empty() || on.empty() || parse_trigger(s).begin >= s.tokens.size())
     return std::nullopt;  // SQLite words the error
-  const std::string name = s.name(names.name), host = s.name(names.host.last - 1);
-  const bool says_main = names.is_qualified() && same_name(s.name(names.host.first), "main");
+  const std::string name = s.own_name(s.head.name), host = s.own_name(on);
+  const bool says_main = on.last > on.first + 1 && same_name(s.name(on.first), "main");
   std::string create_host = says_main ? "" : temporary_sql(host);
   const Table* const table = schema.find_table(host);
   const SchemaObject* const view = schema.find_object(host);
@@ -118,8 +104,8 @@ Result<std::optional<std::string>> TemporaryTriggers::create(const ParsedStateme
   const auto plain = Query::prepare(db_, "SELECT 1 FROM temp.sqlite_schema WHERE type = 'trigger' AND name = ?1 COLLATE NOCASE");
   if (plain) plain->bind(1, std::string_view{name});
   if (has(name) || (plain && plain->step() == SQLITE_ROW)) {
-    if (find_word(s, {0, names.name}, "IF") < names.name) return "SELECT 1 WHERE 0";
-    return fail(SqlState::duplicate_table, "trigger " + std::string{s.at(names.name)} + " already exists");
+    if (s.head.is_conditional) return "SELECT 1 WHERE 0";
+    return fail(SqlState::duplicate_table, "trigger " + std::string{s.at(s.head.name.last - 1)} + " already exists");
   }
 
   const RewrittenTrigger body = rewrite_trigger(s.text, schema);
@@ -137,7 +123,7 @@ Result<std::optional<std::string>> TemporaryTriggers::create(const ParsedStateme
       fmt::format("CREATE TABLE IF NOT EXISTS {}(name UNIQUE COLLATE NOCASE, host, host_name, sql)", trigger_definitions);
   if (auto made = run_with_library(db_, table_sql); !made) return std::unexpected(made.error());
   return fmt::format("REPLACE INTO {} VALUES({}, {}, {}, {})", trigger_definitions, quote_text(name), id, quote_text(host),
-                     quote_text("CREATE TRIGGER " + std::string{s.cut({names.name, s.tokens.size()})}));
+                     quote_text("CREATE TRIGGER " + std::string{s.cut({s.head.name.last - 1, s.tokens.size()})}));
 }
 
 Result<void> TemporaryTriggers::fit(const std::shared_ptr<const Schema>& schema) {
@@ -167,10 +153,11 @@ Result<void> TemporaryTriggers::fit(const std::shared_ptr<const Schema>& schema)
 
 void TemporaryTriggers::replace_names(const ParsedStatement& s, Edits& edits) const {
   if (!any() || s.head.kind != StatementKind::select) return;
-  for (size_t i = 0; i < s.tokens.size(); ++i) {
+  for (const RelationName& one : relation_names(s)) {
+    const size_t i = one.token;
     if (!s.is_identifier(i)) continue;
     const std::string name = to_lower(s.name(i));
-    const bool in_temp = i > 1 && s.symbol(i - 1, ".") && same_name(s.name(i - 2), "temp");
+    const bool in_temp = same_name(one.schema, "temp");
     if (name == "sqlite_temp_schema" || name == "sqlite_temp_master" ||
         (in_temp && (name == "sqlite_schema" || name == "sqlite_master")))
       edits.replace(s.tokens[i].offset, s.tokens[i].end(), quote_name(schema_table));

@@ -65,8 +65,15 @@ Result<void> LazyTxn::begin(env::HeldLocks locks) {
   if (!txn) return std::unexpected(txn.error());
   txn_ = *std::move(txn);
   txn_->trace(trace_);
+  if (is_lone_) txn_->choose_snapshot(env::Snapshot::current);
   if (validates_) txn_->validate_reads(true);
+  if (cells_ != env::all_cells) txn_->read_cells(cells_);
   return {};
+}
+
+void LazyTxn::read_cells(env::Cells cells) {
+  cells_ = cells;
+  if (txn_) txn_->read_cells(cells);
 }
 
 void LazyTxn::validate_reads(bool on) {
@@ -167,6 +174,7 @@ void Transaction::next_statement(bool again) {
 
 /// SC12: only a fresh timestamp tells whether definitions in doubt have been committed.
 void Transaction::choose_snapshot(env::Snapshot source) {
+  if (source == env::Snapshot::current && pin_.doubt() != nullptr) return;
   if (source != env::Snapshot::reused || (txn_.begun() && pin_.doubt() == nullptr)) txn_.choose_snapshot(source);
 }
 

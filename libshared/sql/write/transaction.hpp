@@ -52,11 +52,20 @@ class LazyTxn final : public env::KvTxn {
   Result<env::BatchPage> read_batch(const env::BatchRequest& request) override;
   void note_read(env::KeySpan span) override;
   Result<bool> get_together(std::span<env::KeyGroup> groups) override;
+  void prefetch(const std::vector<env::KeyGuess>& guesses) override {
+    if (begin()) txn_->prefetch(guesses);
+  }
+  bool has_prefetched() const override { return txn_ && txn_->has_prefetched(); }
+  void discard_prefetched() override {
+    if (txn_) txn_->discard_prefetched();
+  }
   /// Until it is nullopt again, this counts for lock() instead of the session's limit.
   void lock_timeout(std::optional<Duration> most) override { timeout_ = most; }
+  void read_cells(env::Cells cells) override;
   void validate_reads(bool on) override;
   void next_statement(bool again) override;
   void choose_snapshot(env::Snapshot source) override {
+    is_lone_ = source == env::Snapshot::current;
     if (txn_) txn_->choose_snapshot(source);
   }
   bool reuses_snapshot() const override { return txn_ && txn_->reuses_snapshot(); }
@@ -94,7 +103,9 @@ class LazyTxn final : public env::KvTxn {
   const Vouch vouch_;
   std::optional<Duration> timeout_;
   Timestamp vouched_at_{};
+  env::Cells cells_ = env::all_cells;
   bool validates_ = false;
+  bool is_lone_ = false;  // P20
   bool waits_ = true;
   std::vector<env::ReadTrace>* trace_ = nullptr;
   std::unique_ptr<env::KvTxn> txn_;
@@ -202,6 +213,10 @@ class Transaction {
   /// first range of `near`, which must not be in a group. Errors: of env::KvTxn.
   Result<Timestamp> fix_snapshot(const Table* near = nullptr);
   env::ReadSet read_set() { return txn_.read_set(); }
+  /// As env::KvTxn. A guess does not count as a use of its table.
+  void prefetch(const std::vector<env::KeyGuess>& guesses) { txn_.prefetch(guesses); }
+  bool has_prefetched() const { return txn_.has_prefetched(); }
+  void discard_prefetched() { txn_.discard_prefetched(); }
   /// FR2: another gateway has read this from these tables, at that timestamp. conflict: the schema has changed.
   Result<void> add_reads(std::span<const uint64_t> tables, env::ReadSet reads);
   /// K13: the locks of a transaction that is repeated pass to the repetition, before that reads.

@@ -7,6 +7,7 @@
 
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/foreign_key.hpp"
@@ -58,8 +59,8 @@ TriggerBody::TriggerBody(const Trigger& trigger, const Schema& schema, const std
   };
   for (const SourceName& source : sources_of(s))
     if (source.schema == source.name) qualify(source.name);
-  for (size_t i = 0; i + 2 < s.tokens.size(); ++i)
-    if (s.is(i, "RAISE") && s.symbol(i + 1, "(")) replace_raise(s, i, edits);
+  for (const SyntaxNode& node : s.tree().nodes())
+    if (node.is(NodeKind::call) && s.is(node.token, "RAISE")) replace_raise(s, node.token, edits);
   const auto step_of = [&](TokenSpan span, const Head& statement) {
     Step step{.kind = statement.kind, .verb = {}, .rest = {}, .fields = {}};
     if (step.kind == StatementKind::insert || step.kind == StatementKind::update) {

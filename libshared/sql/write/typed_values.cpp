@@ -15,6 +15,7 @@
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/unrefused_memory.hpp"
 #include "sql/schema/alter_table.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/typed_table.hpp"
 
 namespace ddb::sql {
@@ -126,9 +127,10 @@ std::string with_converted_defaults(const Table& table, std::string create) {
   if (!is_typed(table)) return create;
   const ParsedStatement s = parse_statement(create);
   Edits edits{s.text};
+  const TableDescriptor declared = TableDescriptor::decode(create);
   for (const Column& column : table.columns) {
     if (!s.is(1, "TABLE") || column.default_sql.empty() || column.id == table.rowid_alias) continue;
-    const TokenSpan span = default_span(s, column.name);
+    const TokenSpan span = declared.column(column.name).default_value;
     if (span.empty()) continue;
     const bool is_text = s.is_identifier(span.first) &&  // but in parentheses it would be a column
                          !s.is_any(span.first, {"NULL", "TRUE", "FALSE", "CURRENT_TIMESTAMP", "CURRENT_DATE", "CURRENT_TIME"});

@@ -97,6 +97,10 @@ class FakeServer {
   }
 
   void received(std::weak_ptr<net::Link> link, proto::Packet&& packet) {
+    if (auto* batch = std::get_if<proto::RequestBatch>(&packet)) {
+      for (proto::ClientRequest& one : batch->requests) received(link, std::move(one));
+      return;
+    }
     auto& request = std::get<proto::ClientRequest>(packet);
     auto body = codec::decode<Request>(request.body);
     REQUIRE(body);

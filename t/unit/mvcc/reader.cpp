@@ -204,3 +204,32 @@ TEST_CASE("F3: collecting in pieces of any size changes no read at or above the 
     }
   }
 }
+
+TEST_CASE("a scan that filters chunks of rows ends its page with the last row that fits") {
+  const auto key_of = [](int64_t id) {
+    Bytes key;
+    codec::append_key_prefix(key, 7, 0);
+    codec::append_key_part(key, id);
+    return key;
+  };
+  Versions versions;
+  for (int64_t id = 1; id < 3000; ++id) {
+    const codec::ValueView cell = id % 5 == 0 ? codec::ValueView{} : codec::ValueView{id};
+    versions.put(key_of(id), Timestamp{1}, codec::encode_row(0, {&cell, 1}));
+  }
+  codec::Selection selection;
+  selection.columns.resize(1);
+  selection.condition = {{.op = codec::SelectOp::is_null}};
+  for (const bool reverse : {false, true}) {
+    for (const uint32_t rows_max : {500U, 5000U}) {
+      batch::Selector selector = batch::Selector::open(selection).value();
+      const mvcc::Page page = mvcc::Reader{versions.state}.scan({}, reverse, Timestamp{1}, {rows_max, 1 << 20, 9000}, &selector).value();
+      CHECK(page.examined == std::min(5 * rows_max, 2999U));
+      CHECK(page.rows.size() == std::min(rows_max, 599U));
+      for (int64_t id = 5; const env::KeyValue& row : page.rows) {
+        REQUIRE(row.key == key_of(reverse ? 3000 - id : id));
+        id += 5;
+      }
+    }
+  }
+}

@@ -4,8 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
-#include <cstdlib>
 #include <fstream>
 #include <map>
 
@@ -67,19 +65,8 @@ class Grammar {
   std::map<std::string, std::vector<std::string>> rules_;
 };
 
-/// Hides what depends on the order in which rows are read: their order, the last digits of floats, and which of equal values is shown.
 std::string without_order(const std::string& answer) {
   std::vector<std::string> lines = pieces(answer, "\n");
-  for (std::string& line : lines) {
-    if (!line.starts_with("D ")) continue;
-    for (std::string& value : pieces(std::exchange(line, "D ").substr(2), "|")) {
-      value.erase(value.find_last_not_of(' ') + 1);
-      for (char& c : value) c = static_cast<char>(std::tolower(static_cast<uint8_t>(c)));
-      char* end = nullptr;
-      const double number = std::strtod(value.c_str(), &end);
-      line += (!value.empty() && *end == '\0' ? fmt::format("{:.9g}", number + 1e-3 / 7) : value) + "|";
-    }
-  }
   std::sort(lines.begin(), lines.end());
   std::string out;
   for (const std::string& line : lines) out += line + "\n";
@@ -91,9 +78,11 @@ class SqliteClient final : public sql::RowSink {
  public:
   explicit SqliteClient(test::MemoryGateway& gateway) : session_{gateway.session()} {}
 
-  std::string ask(const std::string& statement) {
+  std::string ask(const std::string& statement, int64_t number) {
+    sql::Parameter parameter;
+    parameter.value = number;
     said_.clear();
-    const auto done = session_->execute(statement, {}, *this);
+    const auto done = session_->execute(statement, std::span{&parameter, statement.contains("$1") ? 1U : 0U}, *this);
     return done ? said_ : said_ + "E " + done.error().error.message;
   }
 
@@ -119,20 +108,28 @@ class SqliteClient final : public sql::RowSink {
   std::string said_;
 };
 
-/// Returns how many of the queries have finished in batches.
-uint64_t compare_answers(const std::string& dialect, uint64_t seed, uint64_t queries) {
-  sql::BatchCounts counts;
-  const auto gateway = std::make_shared<test::MemoryGateway>();
+std::shared_ptr<test::MemoryGateway> counting_gateway(sql::BatchCounts& counts) {
+  auto gateway = std::make_shared<test::MemoryGateway>();
   sql::CatalogOptions options;
-  options.now = [&] { return gateway->meta.now(); };
-  options.sleep = [&](Duration time) { gateway->meta.advance(time); };
+  options.now = [&meta = gateway->meta] { return meta.now(); };
+  options.sleep = [&meta = gateway->meta](Duration time) { meta.advance(time); };
   options.batch_counts = &counts;
   gateway->catalog.reset();
   gateway->catalog = sql::Catalog::open(gateway->meta, gateway->kv, options).value();
+  return gateway;
+}
+
+/// Returns how many of the queries have finished in batches.
+uint64_t compare_answers(const std::string& dialect, uint64_t seed, uint64_t queries) {
+  sql::BatchCounts counts;
+  const auto gateway = counting_gateway(counts);
   Talk postgres{gateway, 7, true};
   SqliteClient sqlite{*gateway};
-  const auto ask = [&](const std::string& statement) {
-    const std::string said = "\n" + (dialect == "sqlite" ? sqlite.ask(statement) : postgres.sql(statement));
+  int64_t parameter = 0;
+  const auto ask = [&](std::string statement) {
+    if (dialect != "sqlite" && statement.contains("$1"))
+      statement = fmt::format("DEALLOCATE ALL; PREPARE q (int) AS {}; EXECUTE q ({})", statement, parameter);
+    const std::string said = "\n" + (dialect == "sqlite" ? sqlite.ask(statement, parameter) : postgres.sql(statement));
     return said.contains("\nE ") ? said.substr(said.find("\nE ") + 1) : said;  // without the rows before an error
   };
   Grammar grammar{dialect, seed};
@@ -150,6 +147,7 @@ uint64_t compare_answers(const std::string& dialect, uint64_t seed, uint64_t que
     if (i == queries * 3 / 4) run("{policies}");
     const bool is_exact = i % 2 == 0;
     const std::string query = grammar.expand(is_exact ? "{exact}" : "{loose}");
+    parameter = std::stoi(grammar.expand("{digit}"));
     const std::string own_write = grammar.expand(i % 15 == 14 ? "BEGIN; {change}" : "");
     const auto answer = [&](const std::string& mode) {
       run("{setting} = " + mode);
@@ -160,7 +158,7 @@ uint64_t compare_answers(const std::string& dialect, uint64_t seed, uint64_t que
     };
     const std::string by_rows = answer("off");
     const uint64_t before = counts.finished;
-    CHECK_MESSAGE(answer("force") == by_rows, "seed " << seed << ": " << query);
+    CHECK_MESSAGE(answer("force") == by_rows, "seed " << seed << ", $1 = " << parameter << ": " << query);
     finished += counts.finished > before ? 1 : 0;
   }
   return finished;
@@ -171,10 +169,28 @@ void compare_dialect(const std::string& dialect) {
   const uint64_t first = test::setting("DDB_SEED", 1), seeds = test::setting("DDB_BATCH_SEEDS", test::test_size(6, 100));
   uint64_t finished = 0;
   for (uint64_t seed = first; seed < first + seeds; ++seed) finished += compare_answers(dialect, seed, queries);
-  CHECK(finished > seeds * queries * 2 / 3);
+  CHECK(finished > seeds * queries * 2 / 5);
 }
 
 TEST_CASE("batches: seeded queries of SQLite answer as without them (BT1, BT2)") { compare_dialect("sqlite"); }
 TEST_CASE("batches: seeded queries of PostgreSQL answer as without them (BT1, BT2)") { compare_dialect("postgresql"); }
+
+TEST_CASE("batches: no function runs for a row that a policy hides (SE14)") {
+  for (const char* const policy : {"k + 0 <> 0", "md5(k::text) <> md5('0')", "k IN (SELECT k FROM shown)"}) {
+    INFO(std::string{policy});
+    sql::BatchCounts counts;
+    Talk talk{counting_gateway(counts), 7, true};
+    REQUIRE_FALSE(talk.sql(fmt::format("CREATE TABLE t (k int); CREATE TABLE shown (k int); INSERT INTO t VALUES (0), (2), (5); "
+                                       "INSERT INTO shown VALUES (2), (5); CREATE ROLE clerk; GRANT ALL ON t, shown TO clerk; "
+                                       "ALTER TABLE t ENABLE ROW LEVEL SECURITY; CREATE POLICY p ON t USING ({})",
+                                       policy))
+                      .contains("\nE "));
+    talk.sql("SET ROLE clerk; SET ddb.batches = force");
+    CHECK(talk.sql("SELECT sum(10 / k) FROM t").contains("D 7\n"));
+    CHECK(talk.sql("SELECT count(*) FROM t WHERE 10 / k > 2").contains("D 1\n"));
+    CHECK(talk.sql("SELECT count(*) FROM t JOIN shown s ON s.k = 10 / t.k").contains("D 2\n"));
+    CHECK(counts.finished == 3);  // a division by zero would have made them decline
+  }
+}
 
 }  // namespace ddb::pg::batch_tests

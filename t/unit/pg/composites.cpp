@@ -62,3 +62,25 @@ TEST_CASE("a value is cast to a domain if its constraints hold") {
   CHECK(rows(talk, "SELECT nextval('s')::posint, n::posint FROM t WHERE id = 1") == "1|4");
   CHECK(rows(talk, "SELECT nextval('s'), max(n)::posint FROM t") == "2|9");
 }
+
+TEST_CASE("a record in binary names the domains of its fields, as the catalogs do") {
+  Talk talk;
+  REQUIRE(does(talk,
+               "CREATE DOMAIN age AS int CHECK (VALUE > 0); CREATE TYPE family AS (own age, children age[]);"
+               "CREATE TABLE t (f family)"));
+  const auto type = [&](const std::string& name) {
+    return number(std::stoul(rows(talk, "SELECT '" + name + "'::regtype::oid")), 4);
+  };
+  const Bytes age = type("age"), ages = type("age[]"), one = number(1, 4);
+  const Bytes children = one + number(0, 4) + age + one + one + number(4, 4) + number(7, 4);
+  const auto record = [&](uint64_t own) {
+    return number(2, 4) + age + number(4, 4) + number(own, 4) + ages + number(children.size(), 4) + children;
+  };
+  const auto insert = [&](uint64_t own) {
+    return talk.ask(parse("", "INSERT INTO t VALUES ($1) RETURNING f") +
+                    bound("", "", {record(own)}, Format::binary, Format::binary) + execute("") + sync_point());
+  };
+  CHECK(insert(40).contains("D " + record(40) + "\n"));
+  CHECK(insert(0).contains("E 23514"));
+  CHECK(rows(talk, "SELECT f FROM t") == "(40,{7})");
+}

@@ -233,3 +233,23 @@ TEST_CASE("SKIP LOCKED with a list that is translated in parts has the queries t
   CHECK((texts(joined) == texts(translated(text).value())));
   CHECK(joined.parameter_count == 1);
 }
+
+TEST_CASE("a view locks rows as its query says, with its owner's rights") {
+  TwoWorkers workers;
+  auto& [one, two] = workers;
+  REQUIRE(does(one,
+               "CREATE VIEW mine AS SELECT * FROM job FOR UPDATE; CREATE VIEW above AS SELECT id FROM mine;"
+               "CREATE VIEW shared AS SELECT * FROM job FOR SHARE NOWAIT;"
+               "CREATE ROLE ada; GRANT SELECT ON job, above TO ada"));
+  REQUIRE(does(one, "BEGIN; SELECT * FROM above WHERE id = 1; SELECT * FROM shared WHERE id = 2"));
+  CHECK(rows(two, "SELECT id FROM job FOR UPDATE SKIP LOCKED") == "3");
+  CHECK(rows(two, "SELECT id FROM job FOR SHARE SKIP LOCKED") == "2 3");
+  CHECK(rows(two, "BEGIN READ ONLY; SELECT id FROM above; COMMIT") == "1 2 3");
+  REQUIRE(does(one, "COMMIT"));
+
+  REQUIRE(does(two, "SET ROLE ada"));
+  CHECK(rows(two, "SELECT id FROM above") == "1 2 3");
+  REQUIRE(does(one, "ALTER VIEW mine OWNER TO ada"));
+  CHECK(rows(two, "SELECT id FROM above").starts_with("E 42501"));
+  CHECK(rows(one, "SET ddb.strict = on; SELECT * FROM shared").starts_with("E 0A000"));
+}

@@ -1,7 +1,7 @@
 // What must not happen to those who come from PostgreSQL: statements that do something else than there.
 #include <doctest/doctest.h>
 
-#include "pg/translate/folding.hpp"
+#include "pg/parse/folding.hpp"
 #include "unit/pg/talk.hpp"
 
 using namespace ddb;

@@ -189,3 +189,7 @@ TEST_CASE("date_trunc() gives the same whether it cuts the text or asks the cale
 TEST_CASE("script: a domain holds wherever its type stands") { run_script("domains"); }
 TEST_CASE("script: a DEFAULT means what it does in an INSERT") { run_script("defaults"); }
 TEST_CASE("script: DISABLE TRIGGER of one trigger") { run_script("disabled-triggers"); }
+TEST_CASE("script: a word in a stored definition means what its place says") { run_script("keyword-names"); }
+TEST_CASE("script: a name that spells a keyword begins no clause") { run_script("clause-words"); }
+TEST_CASE("script: a name that spells a keyword or a relation is neither, in SQLite's dialect") { run_script("dialect-words"); }
+TEST_CASE("script: domains, defaults and serial keys are lenient without ddb.strict") { run_script("lenient"); }

@@ -81,3 +81,20 @@ TEST_CASE("read committed shows what others have committed, the default does not
   CHECK(seen(next, "BEGIN") == "11");
   CHECK(rows(next, "SHOW transaction_isolation") == "read committed");
 }
+
+TEST_CASE("settings of roles belong to their transaction") {
+  Talk one;
+  Talk two{one};
+  const std::string all = "SELECT rolname, setconfig FROM pg_db_role_setting JOIN pg_roles ON oid = setrole ORDER BY 1";
+  REQUIRE(does(one, "CREATE ROLE bob; CREATE TABLE t (a int)"));
+  REQUIRE(does(one,
+               "BEGIN; CREATE ROLE ada; ALTER ROLE ada SET lock_timeout = '1s'; SAVEPOINT s; ALTER ROLE ada RESET ALL;"
+               "ROLLBACK TO s; ALTER ROLE ada RENAME TO ann"));
+  SUBCASE("without rows") {}
+  SUBCASE("with rows") { REQUIRE(does(one, "INSERT INTO t VALUES (1)")); }
+  CHECK(rows(one, all) == "ann|{lock_timeout=1s}");
+  CHECK(rows(two, "SELECT count(*) FROM pg_db_role_setting") == "0");
+  REQUIRE(does(two, "ALTER ROLE bob SET lock_timeout = '2s'"));
+  REQUIRE(does(one, "COMMIT"));
+  CHECK(rows(two, all) == "ann|{lock_timeout=1s} bob|{lock_timeout=2s}");
+}

@@ -220,8 +220,9 @@ TEST_CASE("a trigger of a temporary table can be replaced and dropped") {
   CHECK(rows(talk, "INSERT INTO t VALUES ('own') RETURNING n") == "own");
 }
 
-TEST_CASE("a serial key wastes few numbers and stops with its type, unless an earlier release has counted past that") {
+TEST_CASE("a serial key wastes few numbers and stops with its type under ddb.strict, unless it has counted past that") {
   Talk talk;
+  REQUIRE(does(talk, "SET ddb.strict = on"));
   REQUIRE(does(talk, "CREATE TABLE t (id smallserial PRIMARY KEY, n int); INSERT INTO t (n) SELECT generate_series(1, 1000)"));
   const uint64_t table = talk.memory.catalog->schema()->find_table("t")->id;
   sql::RowIds elsewhere{talk.memory.meta, talk.memory.kv, 1};

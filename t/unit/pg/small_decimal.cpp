@@ -1,5 +1,5 @@
 // The fast path of numeric gives the digits of the general one.
-#include "pg/type/small_decimal.hpp"
+#include "batch/small_decimal.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
@@ -13,6 +13,7 @@
 
 using namespace ddb;
 using namespace ddb::pg;
+using batch::SmallDecimal;
 
 namespace {
 

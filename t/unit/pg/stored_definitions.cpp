@@ -111,3 +111,35 @@ TEST_CASE("stored definitions: a trigger of SQLite's has statements of either di
   CHECK(talk.sql("INSERT INTO t VALUES (9, 'A')").starts_with("E 23000 no"));
   CHECK(talk.sql("SELECT count(*) FROM sqlite_schema WHERE sql GLOB '*pg_*'").contains("D 0\n"));
 }
+
+TEST_CASE("stored definitions: in SQLite's dialect, an alias or a part of a WITH is no use of a view") {
+  Talk talk;
+  const auto plain = talk.memory.session();
+  for (const char* const statement : {"CREATE TABLE t (a, begin)", "CREATE VIEW v AS SELECT 1 AS a",
+                                      "CREATE VIEW hides AS WITH v (a) AS (SELECT 2) SELECT [v].a, 'v' FROM v /* FROM v */",
+                                      ("CREATE TRIGGER g AFTER INSERT ON t WHEN new.begin = 0 BEGIN "
+                                       "UPDATE OR IGNORE t SET a = v.a + (SELECT v.a FROM hides AS v) FROM v; END")})
+    REQUIRE(plain->execute(statement));
+  REQUIRE(does(talk, "ALTER VIEW v RENAME TO w"));
+  REQUIRE(plain->execute("INSERT INTO t VALUES (0, 0)"));
+  CHECK(rows(talk, "SELECT a FROM t") == "3");
+  CHECK(does(talk, "DROP VIEW w"));
+  CHECK(rows(talk, "SELECT a FROM hides") == "2");
+}
+
+TEST_CASE("stored definitions: a column's clauses are told apart by their places") {
+  Talk talk;
+  const auto plain = talk.memory.session();
+  for (const char* const statement :
+       {"PRAGMA foreign_keys = ON", "CREATE TABLE p (id INTEGER PRIMARY KEY)", "INSERT INTO p VALUES (1)",
+        "CREATE TABLE t (owner REFERENCES p NOT DEFERRABLE NOT NULL, key)", "ALTER TABLE t ALTER owner DROP NOT NULL",
+        "INSERT INTO t VALUES (NULL, 1)", "ALTER TABLE t RENAME COLUMN owner TO keeper",
+        "ALTER TABLE t ADD spare REFERENCES p ON DELETE SET DEFAULT ON UPDATE CASCADE",
+        "ALTER TABLE t ADD CHECK (CAST(key AS int) > 0)", "ALTER TABLE t DROP CONSTRAINT t_key_check",
+        "CREATE TABLE w (fail REAL, stored AS (' AS (' || fail) VIRTUAL, key INT PRIMARY KEY DESC) WITHOUT ROWID",
+        "INSERT INTO w (fail, key) VALUES (1, 2)"})
+    REQUIRE_MESSAGE(plain->execute(statement), std::string{statement});
+  CHECK(rows(talk, "SELECT stored FROM w") == " AS (1.0");
+  CHECK(!plain->execute("INSERT INTO w (fail) VALUES (1)"));
+  CHECK(!plain->execute("ALTER TABLE t ADD other REFERENCES p ON DELETE SET DEFAULT DEFAULT 7"));
+}

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "batch/selector.hpp"
 #include "codec/archive.hpp"
-#include "codec/selector.hpp"
 #include "env/random.hpp"
 #include "proto/changes.hpp"
 #include "unit/range/data_group.hpp"
@@ -137,5 +137,5 @@ TEST_CASE("J5: changes from below the threshold are refused") {
 }
 
 TEST_CASE("UP4: a node that knows selections alone refuses a scan for changes") {
-  CHECK_FALSE(codec::Selector::open(proto::select_changes(Timestamp{5})));
+  CHECK_FALSE(batch::Selector::open(proto::select_changes(Timestamp{5})));
 }

@@ -1,11 +1,13 @@
 // Statements by key beside the ordinary path: two databases get the same statements, one of them in a form that is not recognized.
 #include <doctest/doctest.h>
+#include <fmt/format.h>
 #include <sqlite3.h>
 
 #include <cmath>
 #include <random>
 
 #include "database.hpp"
+#include "sql/write/plain_stage.hpp"
 
 using namespace ddb;
 using namespace ddb::test;
@@ -33,7 +35,8 @@ struct Observed {
   Result<void> watch(sqlite3* db) {
     const auto ran = [](unsigned, void* self, void* statement, void*) {
       const std::string_view text = sqlite3_sql(static_cast<sqlite3_stmt*>(statement));
-      static_cast<Observed*>(self)->ordinary |= text.contains(" FROM ") || text.contains("$w\" AS");
+      static_cast<Observed*>(self)->ordinary |=
+          (text.contains(" FROM ") && !text.contains("$one_row")) || text.contains("$w\" AS");
       return 0;
     };
     const auto count = [](sqlite3_context* context, int, sqlite3_value**) {
@@ -107,6 +110,11 @@ KeyValues values_of_all_kinds() {
   return all;
 }
 
+/// A run that finds such a text among numbers leaves the row to the ordinary path, which reads it again (BK2).
+bool may_be_converted(const codec::Value& value) {
+  return std::holds_alternative<std::string>(value) && !sql::stays_under(sql::Affinity::numeric, codec::to_view(value));
+}
+
 }  // namespace
 
 TEST_CASE_FIXTURE(BothPaths, "BK1: by key, every kind of value is stored as the ordinary path stores it") {
@@ -117,7 +125,7 @@ TEST_CASE_FIXTURE(BothPaths, "BK1: by key, every kind of value is stored as the 
     setup("REPLACE INTO t (id) VALUES (1);");
     CHECK(same("UPDATE t SET i = ?1, r = ?1, n = ?1, x = ?1, b = ?1 WHERE id = 1 RETURNING i, n, x, b", {value}));
     CHECK(same("SELECT * FROM t WHERE id = 1"));
-    same("UPDATE t SET i = 1 WHERE id = 1 RETURNING r");
+    if (!may_be_converted(value)) CHECK(same("UPDATE t SET i = 1 WHERE id = 1 RETURNING r"));
   }
 }
 
@@ -178,6 +186,7 @@ TEST_CASE_FIXTURE(BothPaths, "BK2: what takes SQLite's judgement is not done by 
   setup(
       "CREATE TABLE t (a int, b int, v text COLLATE nocase, \"null\", PRIMARY KEY (a, b)); INSERT INTO t VALUES (1, 1, '5', 3);"
       "CREATE VIEW seen AS SELECT * FROM t; CREATE TABLE checked (k int PRIMARY KEY, v CHECK (v > 0));"
+      "CREATE TABLE dated (k int PRIMARY KEY, v CHECK (date(v) NOT NULL));"
       "CREATE TABLE exact (k int PRIMARY KEY, v int) STRICT; CREATE TABLE made (k int PRIMARY KEY, v, g AS (v + 1));"
       "CREATE TABLE quiet (k int PRIMARY KEY, v NOT NULL ON CONFLICT IGNORE); CREATE TABLE fired (k int PRIMARY KEY, v);"
       "CREATE TRIGGER f AFTER INSERT ON fired BEGIN UPDATE t SET v = 'Z'; END;"
@@ -192,10 +201,9 @@ TEST_CASE_FIXTURE(BothPaths, "BK2: what takes SQLite's judgement is not done by 
                            "SELECT null FROM t WHERE a = 1 AND b = 1",
                            "SELECT count(*) FROM t WHERE a = 1 AND b = 2",
                            "SELECT v FROM seen WHERE a = 1 AND b = 1",
-                           "UPDATE t SET v = (v = 5) WHERE a = 1 AND b = 1",
-                           "UPDATE t SET v = a IN ('1') WHERE a = 1 AND b = 1",
-                           "UPDATE t SET v = CASE a WHEN '1' THEN 'a' END WHERE a = 1 AND b = 1",
-                           "UPDATE t SET v = max(v, 'B') WHERE a = 1 AND b = 1",
+                           "UPDATE t SET v = (SELECT 5) WHERE a = 1 AND b = 1",
+                           "UPDATE t SET v = 1 WHERE a = 1 AND b = 1 RETURNING (SELECT count(*) FROM t)",
+                           "UPDATE t SET v = 1 WHERE a = 1 AND b = 1 RETURNING rowid + 0 * random()",
                            "UPDATE t SET v = counted(), v = 7 WHERE a = 1 AND b = 1",
                            "UPDATE t SET b = 2 WHERE a = 1 AND b = 1",
                            "INSERT INTO t (a, b) VALUES (5, 5), (6, 3 + 3)",
@@ -203,7 +211,7 @@ TEST_CASE_FIXTURE(BothPaths, "BK2: what takes SQLite's judgement is not done by 
                            "INSERT INTO t (a, b, a) VALUES (9, 9, 1), (10, 10, 1)",
                            "INSERT INTO t (rowid, a, b) VALUES (70, 11, 11), (71, 12, 12)",
                            "INSERT INTO checked VALUES (1, 1), (2, 0)",
-                           "INSERT INTO checked VALUES (1, 0)",
+                           "INSERT INTO dated VALUES (1, 'now')",
                            "INSERT INTO exact VALUES (1, 'a')",
                            "INSERT INTO made (k, v) VALUES (1, 1)",
                            "SELECT * FROM made WHERE k = 1",
@@ -214,13 +222,39 @@ TEST_CASE_FIXTURE(BothPaths, "BK2: what takes SQLite's judgement is not done by 
   CHECK(same("SELECT v FROM made WHERE k = 1"));
 }
 
-TEST_CASE_FIXTURE(BothPaths, "BK2: an UPDATE by key leaves to SQLite the rows that are not within the bounds of a CHECK") {
-  setup("CREATE TABLE t (k int PRIMARY KEY, v numeric CHECK (v > 0 AND v <= 9)); INSERT INTO t VALUES (1, 5);");
-  for (const std::string value : {"v + 4", "1", "1.5", "NULL", "'2'"}) CHECK(same("UPDATE t SET v = " + value + " WHERE k = 1"));
-  CHECK(!same("UPDATE t SET v = 2 + 0 * random() WHERE k = 1"));
-  for (const std::string value : {"0", "10", "9.5", "'a'"})
-    CHECK(short_path.run("UPDATE t SET v = " + value + " WHERE k = 1", {}).starts_with("23514"));
-  CHECK(short_path.run("UPDATE t SET v = v / 4.0 WHERE k = 1 RETURNING v", {}).contains(":0.5,"));
+TEST_CASE_FIXTURE(BothPaths, "BK1: by key, CASE and computed RETURNING compare with the affinity and collation of a column") {
+  for (const std::string type : {"int", "real", "numeric", "text", "blob", "text COLLATE nocase"}) {
+    setup(fmt::format("DROP TABLE IF EXISTS t; CREATE TABLE t (k INTEGER PRIMARY KEY, v {}, w, n DEFAULT 0);", type));
+    size_t short_ones = 0;
+    for (const codec::Value& value : values_of_all_kinds()) {
+      if (may_be_converted(value) && !type.starts_with("text") && type != "blob") continue;
+      CHECK(same("INSERT INTO t (k, v) VALUES (1, CASE WHEN 1 < 2 THEN ?1 END) RETURNING k + 1, typeof(v), *", {value}));
+      for (const char* const computed : {"v = ?1", "v IN ('1', 'A', ?1)", "CASE v WHEN '1' THEN ?1 WHEN 'A' THEN 2 END",
+                                         "t.v BETWEEN 1 AND ?1", "CASE WHEN v < 10 THEN abs(?1) ELSE k END"})
+        short_ones +=
+            same(fmt::format("UPDATE t SET n = n + 1, w = {0} WHERE k = 1 RETURNING n - 1, {0}", computed), {value}) ? 1 : 0;
+      same("UPDATE t AS q SET w = max(q.v, 'B') WHERE k = 1");
+      same("DELETE FROM t WHERE k = 1 RETURNING v || ?1 AS joined", {value});
+    }
+    CHECK(short_ones > 3 * values_of_all_kinds().size());
+  }
+}
+
+TEST_CASE_FIXTURE(BothPaths, "BK1: by key, CHECKs refuse the same rows by the same names, and nothing is computed twice") {
+  setup(
+      "CREATE TABLE t (k INTEGER PRIMARY KEY CHECK (k <> 3), v numeric CHECK (\"v\" > 0 AND v <= 9),"
+      "s text COLLATE nocase CONSTRAINT known CHECK (s IN ('A', 1)), c, CHECK (abs(c) <> t.v));");
+  CHECK(same("INSERT INTO t (v) VALUES (5)"));
+  int refused = 0;
+  for (const codec::Value& value : values_of_all_kinds()) {
+    for (const char* const text :
+         {"INSERT INTO t (v, c) VALUES (?1, counted())", "INSERT INTO t (s) VALUES (?1)", "INSERT INTO t (v, c) VALUES (7, ?1)",
+          "UPDATE t SET v = ?1, c = counted() WHERE k = 1", "UPDATE t SET s = ?1 WHERE k = 1"}) {
+      CHECK(same(text, {value}));
+      refused += said.starts_with("23514") ? 1 : 0;
+    }
+  }
+  CHECK(refused > 50);
 }
 
 TEST_CASE_FIXTURE(BothPaths, "a plan by key follows the schema, and yields to a temporary table") {

@@ -12,10 +12,10 @@
 #include <utility>
 #include <vector>
 
+#include "batch/selector.hpp"
 #include "codec/grouped_txn.hpp"
 #include "codec/index_entry.hpp"
 #include "batch/scan_answer.hpp"
-#include "codec/selector.hpp"
 #include "env/kv.hpp"
 #include "env/span.hpp"
 
@@ -142,7 +142,7 @@ class MemoryKv final : public env::Kv {
 
     Result<std::vector<std::optional<Bytes>>> get_columns(std::span<const Bytes> keys, const Bytes& select) override {
       auto values = get(keys);
-      auto selector = codec::Selector::open(select);
+      auto selector = batch::Selector::open(select);
       if (!selector) return fail(Code::usage, selector.error().message);
       for (size_t i = 0; values && i < keys.size(); ++i) {
         if (!(*values)[i]) continue;
@@ -205,7 +205,7 @@ class MemoryKv final : public env::Kv {
       Given given{request};
       auto program = batch::ScanAnswer::open(request.select);
       if (!request.select.empty() && !program) {
-        auto selector = codec::Selector::open(request.select);
+        auto selector = batch::Selector::open(request.select);
         if (!selector) return fail(Code::usage, selector.error().message);
         given.selector = *std::move(selector);
       }
@@ -325,7 +325,7 @@ class MemoryKv final : public env::Kv {
     std::optional<env::ScanPage> read_in_batch(const env::ScanRequest& request, uint64_t& examined) const {
       if (kv_.leaves_unread && kv_.leaves_unread(request.span.start)) return std::nullopt;
       Given given{request};
-      if (!request.select.empty()) given.selector = codec::Selector::open(request.select).value();
+      if (!request.select.empty()) given.selector = batch::Selector::open(request.select).value();
       request.reverse ? kv_.scan_down(request, read_ts_, given) : kv_.scan_up(request, read_ts_, given);
       examined += given.examined;
       kv_.counters_.rows += given.page.rows.size();
@@ -390,7 +390,7 @@ class MemoryKv final : public env::Kv {
   /// A page in the making.
   struct Given {
     const env::ScanRequest& request;
-    std::optional<codec::Selector> selector = {};
+    std::optional<batch::Selector> selector = {};
     env::ScanPage page = {};
     size_t bytes = 0;
     size_t examined = 0;

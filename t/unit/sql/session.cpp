@@ -197,7 +197,14 @@ TEST_CASE("K5: a change of one row that is named by its key reads that row for a
   CHECK(updates("UPDATE t SET c = c + 1 WHERE a = 1") == 1);
   CHECK(updates("UPDATE s SET n = n + 1 WHERE x = 'k'") == 1);
   CHECK(updates("DELETE FROM t WHERE a = 3 AND c = 0") == 1);
-  CHECK(updates("UPDATE t SET c = c + 1 WHERE b = 20") == 1);  // by way of an index
+  CHECK(updates("UPDATE t SET c = c + 1 WHERE b = 20") == 0);  // K25
+  CHECK(database.kv.counters().reads() == 1);
+  bool has_failed = false;
+  database.kv.on_request = [&](const char*) {
+    return std::exchange(has_failed, true) ? ddb::Result<void>{} : ddb::fail(ddb::Code::conflict, "a hot row");
+  };
+  CHECK(updates("UPDATE t SET c = c + 1 WHERE b = 20") == 1);
+  database.kv.on_request = nullptr;
   CHECK(updates("INSERT INTO s VALUES('k', 1) ON CONFLICT(x) DO UPDATE SET n = n + 1") == 1);
   CHECK(updates("UPDATE t SET c = (SELECT n FROM s WHERE x = 'k') WHERE a = 1") == 1);
   CHECK(updates("SELECT * FROM t WHERE a = 1") == 0);
@@ -205,7 +212,7 @@ TEST_CASE("K5: a change of one row that is named by its key reads that row for a
   CHECK(updates("UPDATE t SET c = 1 WHERE a IN (1, 2)") == 0);
   CHECK(updates("INSERT INTO t VALUES(4, 40, 0)") == 0);
   run(*session, "BEGIN");
-  CHECK(updates("UPDATE t SET c = 5 WHERE a = 2") == 1);
+  CHECK(updates("UPDATE t SET c = 5 WHERE b = 20") == 1);  // by way of an index
   CHECK(updates("UPDATE t SET c = c + 1 WHERE a = 2") == 0);  // its own by now
   CHECK(updates("SELECT c FROM t WHERE a = 1", env::LockMode::update) == 1);  // SELECT ... FOR UPDATE
   CHECK(updates("SELECT c FROM t WHERE a = 4") == 0);  // that one alone

@@ -137,6 +137,44 @@ std::vector<BugCase> bug_cases() {
        "NULL"},
       {"OR merges two collations", "SELECT l.id FROM lid l, pot p WHERE p.id = 3 AND (p.color > l.color OR l.color = p.color)",
        "8"},
+      {"OR merges two collations", "SELECT count(*) FROM tag, (SELECT 'AB' AS y) WHERE (x >= y AND x) OR (y BETWEEN 1 AND x)",
+       "1",
+       "CREATE @ TABLE tag (x COLLATE NOCASE); CREATE INDEX by_x ON tag (x); INSERT INTO tag VALUES ('a');"
+       "CREATE TEMP TABLE unrelated (a)"},
+      {"a subquery converts between 5 and 5.0",
+       "WITH q AS MATERIALIZED (SELECT size FROM pot UNION ALL SELECT 15.0) SELECT size / 2 FROM q WHERE size < "
+       "'20'",
+       "5 7.5"},
+      {"a subquery converts between 5 and 5.0", "SELECT quote(column1) FROM (VALUES (CAST(3 AS REAL)), (5))", "3.0 5"},
+      {"a subquery converts between 5 and 5.0",
+       "WITH q AS MATERIALIZED (SELECT CAST(5.0 AS NUMERIC) AS n) SELECT n / 2, n IN ('5', 'x') FROM q", "2.5|1"},
+      {"a LEFT JOIN clears a subquery",
+       "SELECT quote((SELECT 1 FROM lid LEFT JOIN (SELECT size AS v FROM lid) ON v = 99 WHERE v OR false)) FROM pot",
+       "NULL NULL NULL"},
+      {"an equal constant has another type",
+       "SELECT count(p.id) FROM (SELECT 7.0 AS n) LEFT JOIN pot p ON p.id < n / 2 LEFT JOIN lid l ON n = 7 WHERE l.id = 9", "3"},
+      {"IS takes a test for TRUE",
+       "SELECT count(*) FROM (SELECT sum(size) OVER (PARTITION BY id) FROM pot) WHERE 5 IS NOT ('a' NOTNULL)", "3"},
+      {"IN exchanges the values of a row", "SELECT (4, 'b') IN (SELECT place, hall FROM seat)", "1",
+       "CREATE @ TABLE seat (hall TEXT, place INT, PRIMARY KEY (hall, place)); INSERT INTO seat VALUES ('b', 4)"},
+      {"an empty list drops an aggregate", "SELECT max(size) IN (), (1, min(id)) NOT IN () FROM pot", "0|1"},
+      {"an index compares rows by its own collation",
+       "SELECT count(*) FROM pot CROSS JOIN tag WHERE pot.id = 1 AND (5, color) > (n, word)", "1",
+       "CREATE @ TABLE tag (n, word TEXT PRIMARY KEY COLLATE NOCASE) WITHOUT ROWID; CREATE INDEX by_n ON tag (n);"
+       "INSERT INTO tag VALUES (5, 'ROSE')"},
+      {"likely() keeps an affinity", "SELECT count(*) FROM lid, digits WHERE 9 < likely(d)", "6",
+       "CREATE INDEX by_digits ON pot (CAST(size AS TEXT)); CREATE @ VIEW digits AS SELECT CAST(size AS TEXT) AS d FROM pot"},
+      {"excluded has a whole REAL as an integer", "SELECT quote(a) FROM kept", "3.0",
+       "CREATE @ TABLE kept (a, b AS (a + 1), share REAL, n UNIQUE); INSERT INTO kept (n) VALUES (1);"
+       "INSERT INTO kept (share, n) VALUES (3, 1) ON CONFLICT (n) DO UPDATE SET a = excluded.share"},
+      {"a repeated ON CONFLICT damages an index", "SELECT size FROM pot WHERE size > 0 ORDER BY size", "15 20",
+       "CREATE UNIQUE INDEX by_size ON pot (size);"
+       "REPLACE INTO pot VALUES (1, 15, '') ON CONFLICT (size) DO UPDATE SET id = 8 ON CONFLICT (size) DO UPDATE SET id = 9"},
+      {"WITH hides the target of a limited change", "SELECT id FROM pot", "3",
+       "WITH pot AS (VALUES (5)) DELETE FROM pot ORDER BY id LIMIT 2"},
+      {"RETURNING lacks the unchanged columns of a view", "UPDATE shown SET size = 5 WHERE id = 1 RETURNING *", "1|5|red",
+       "CREATE @ VIEW shown AS SELECT * FROM pot;"
+       "CREATE @ TRIGGER resize INSTEAD OF UPDATE ON shown BEGIN UPDATE pot SET size = new.size WHERE id = old.id; END"},
       {"a trigger of an upsert reads a freed value", "SELECT count(*) FROM pot", "3",
        "CREATE TABLE page (n INT UNIQUE, body TEXT); CREATE @ TABLE copy AS SELECT l.id AS n, printf('%.8000c', l.id) AS body "
        "FROM lid l CROSS JOIN pot; "

@@ -6,7 +6,7 @@
 
 #include "database.hpp"
 #include "sql/catalog/schema_store.hpp"
-#include "sql/row/sqlite_features.hpp"
+#include "sql/schema_text/sqlite_features.hpp"
 #include "sql/tsearch/letters.hpp"
 
 namespace ddb::test {

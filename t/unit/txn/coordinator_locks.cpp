@@ -1,3 +1,4 @@
+#include "env/span.hpp"
 #include "unit/txn/one_range.hpp"
 
 using namespace one_range;
@@ -236,7 +237,7 @@ TEST_CASE("P12: of rows that are referred to a commit says that they have to be 
   world.coordinator.commit(one_write);
   world.give_timestamp(20);
   const auto request = world.sent_as<CommitRequest>();
-  CHECK(request.read_spans == std::vector{span_of("p")});
+  CHECK(request.read_spans == std::vector{env::with_cells(span_of("p"), there.empty() ? env::all_cells : env::only_existence)});
   CHECK(request.there == there);
 }
 

@@ -59,3 +59,12 @@ TEST_CASE("the set stays bounded, and covers all that was added, whatever the or
     for (size_t i = 1; i < spans.size(); ++i) CHECK(spans[i - 1].end < spans[i].start);
   }
 }
+
+TEST_CASE("CV1: spans keep their own cells, and joined ones have those of both") {
+  SpanSet set{2};
+  set.add({"a", "f", 0, 3});
+  set.add({"c", "d", 0, 5});
+  CHECK(set.spans() == std::vector<KeySpan>{{"a", "f", 0, 3}, {"c", "d", 0, 5}});
+  set.add({"x", "y", 0, 9});
+  CHECK(set.spans() == std::vector<KeySpan>{{"a", "y", 0, 15}});
+}

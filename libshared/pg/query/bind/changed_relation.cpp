@@ -6,12 +6,13 @@
 #include <array>
 #include <utility>
 
+#include "pg/parse/dialect_marks.hpp"
 #include "pg/query/bind/conversions.hpp"
-#include "pg/query/bind/marks.hpp"
 #include "pg/query/bind/sources.hpp"
 #include "pg/query/tree/build.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg::queries {
@@ -43,6 +44,10 @@ bool shows_one_relation(const Node& query) {
 /// RETURNING knows it only by its own name, so that is its alias.
 Source changed_source(Binder& binder, const sql::Table& table) {
   (void)binder.aliases.add(table.name), (void)binder.aliases.add(excluded_source);
+  const sql::View* const view = binder.context.schema.find_view(table.name);
+  if (const auto* const partition =
+          view != nullptr ? sql::object_as<sql::PartitionDescriptor>(*view) : nullptr)  // the statement will run on its parent
+    (void)binder.aliases.add(partition->parent);
   return source_of(table, table.name);
 }
 

@@ -6,11 +6,11 @@
 #include <set>
 #include <utility>
 
+#include "pg/parse/dialect_marks.hpp"
 #include "pg/query/bind/assignments.hpp"
 #include "pg/query/bind/changed_relation.hpp"
 #include "pg/query/bind/containers.hpp"
 #include "pg/query/bind/conversions.hpp"
-#include "pg/query/bind/marks.hpp"
 #include "pg/query/bind/ordering.hpp"
 #include "pg/query/bind/results.hpp"
 #include "pg/query/bind/sources.hpp"

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -38,6 +39,14 @@ class Variables {
   std::vector<std::string> outputs;  // told by CALL: for each result the variable that was given for it, or nothing
 };
 
+/// What the query of a view says by FOR UPDATE and its weaker forms.
+struct ViewLock {
+  env::LockMode mode = env::LockMode::none;
+  bool never_waits = false;                 // SKIP LOCKED or NOWAIT
+  std::vector<std::string> relations = {};  // as Written::locked
+};
+using ViewLocks = std::map<uint64_t, ViewLock>;  // by the id of the view
+
 struct Resolutions;
 
 /// Reading of ../../translate/reading.hpp makes it, for statements and definitions alike.
@@ -56,6 +65,7 @@ struct Context {
   std::function<std::vector<NamedKind>(const sql::View&)> columns_of_view = {};
   std::function<SqlResult<Tree>(const sql::View&)> query_of_view = {};          // where columns_of_view is set
   std::function<sql::StatementEffects(const sql::View&)> effects_of_view = {};  // the same; of its query
+  std::function<ViewLocks(const sql::View&)> locks_of_view = {};                // the same; with those of the views below it
   /// Returns SELECT and an expression of an index of this table, as its maker wrote it.
   std::function<SqlResult<Tree>(std::string_view stored, const sql::Table&)> query_of_expression = {};
   /// Returns the columns of a rewritten query, or none if SQLite refuses it. Without this, only the schema and the table of functions tell what there is.

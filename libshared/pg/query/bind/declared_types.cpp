@@ -50,12 +50,13 @@ Kind domain_kind(Binder& binder, const sql::SchemaObject& domain, const Node& ty
 }
 
 /// Of row.column%TYPE.
-Kind field_kind(const sql::Schema& schema, const Kind& row, const std::string& column) {
+Kind field_kind(const Context& context, const Kind& row, const std::string& column) {
+  const sql::Schema& schema = context.schema;
   Kind kind = variable_kind(record_field(schema, parameter_value(1, row), column).kind);
   kind.exact = kind.type == oid::numeric;
   const auto made = made_type(schema, row.type);
   if (const sql::Table* const table = made ? schema.find_table(made->name) : nullptr)
-    kind.domain = descriptor_of(*table).column(column).domain;
+    kind.domain = descriptor_of(*table).column(column).domain, kind.admits_null = !context.strict;
   return kind;
 }
 
@@ -72,7 +73,8 @@ Value with_typed_fields(Binder& binder, Value row, const Kind& type) {
 }
 
 /// Returns `result`, unless `value` violates a constraint of this domain.
-Value with_own_checks(Binder& binder, Value result, const Value& value, const sql::SchemaObject& domain, size_t offset) {
+Value with_own_checks(Binder& binder, Value result, const Value& value, const sql::SchemaObject& domain, bool admits_null,
+                      size_t offset) {
   if (binder.context.resolutions != nullptr) binder.context.resolutions->objects.insert(domain.name);
   const auto tree = domain_tree(binder.context.schema, domain, offset);
   GivenValues values{"", {{"value", value}}};
@@ -80,7 +82,7 @@ Value with_own_checks(Binder& binder, Value result, const Value& value, const sq
   int unnamed = 0;
   bool not_null = false;
   for (const Node& constraint : tree->root()["constraints"]) {
-    not_null = not_null || constraint["contype"].text() == "CONSTR_NOTNULL";
+    not_null = not_null || (!admits_null && constraint["contype"].text() == "CONSTR_NOTNULL");
     if (constraint["contype"].text() != "CONSTR_CHECK") continue;
     std::string name{constraint["conname"].text()};
     if (name.empty())
@@ -129,7 +131,7 @@ Kind declared_kind(Binder& binder, const Node& type) {
 Kind declared_kind(Binder& binder, std::string_view words) {
   if (const auto reference = TypeReference::of(words)) {
     const Kind row = declared_kind(binder, reference->relation);
-    return reference->column.empty() ? row : field_kind(binder.context.schema, row, reference->column);
+    return reference->column.empty() ? row : field_kind(binder.context, row, reference->column);
   }
   const auto tree = kept_tree(fmt::format("SELECT NULL::{}", words));
   const Node* const type = tree == nullptr ? nullptr : &tree->root()["targetList"].at(0)["val"]["typeName"];
@@ -184,7 +186,7 @@ Value constrained(Binder& binder, Value value, const Kind& type, size_t offset) 
   value = once(binder, as_one_value(resolved(binder, std::move(value))), [&](const Value& one) {
     Value result = domains.container.empty() ? one : with_checked_parts(binder, one, domains.container, offset);
     for (const sql::SchemaObject* const domain : domains.own)
-      result = with_own_checks(binder, std::move(result), one, *domain, offset);
+      result = with_own_checks(binder, std::move(result), one, *domain, type.admits_null, offset);
     return result;
   });
   value.kind.domain = type.domain;

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 
+#include "pg/parse/dialect_marks.hpp"
 #include "pg/query/bind/calls.hpp"
 #include "pg/query/bind/comparisons.hpp"
 #include "pg/query/bind/containers.hpp"
 #include "pg/query/bind/conversions.hpp"
-#include "pg/query/bind/marks.hpp"
 #include "pg/query/bind/overloads.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/walk.hpp"

@@ -5,9 +5,9 @@
 
 #include <algorithm>
 
+#include "pg/parse/dialect_marks.hpp"
 #include "pg/query/bind/containers.hpp"
 #include "pg/query/bind/conversions.hpp"
-#include "pg/query/bind/marks.hpp"
 #include "pg/query/bind/result_name.hpp"
 #include "pg/query/bind/variables.hpp"
 #include "pg/query/tree/walk.hpp"

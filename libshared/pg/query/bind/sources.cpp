@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <array>
 
+#include "pg/parse/dialect_marks.hpp"
 #include "pg/query/bind/comparisons.hpp"
 #include "pg/query/bind/conversions.hpp"
-#include "pg/query/bind/marks.hpp"
 #include "pg/query/bind/operators.hpp"
 #include "pg/query/bind/relations.hpp"
 #include "pg/query/bind/resolutions.hpp"

@@ -31,7 +31,7 @@ Upsert upsert_by_constraint(const sql::Table& table, std::string_view name, size
     if (sql::same_name(index.identity.name, name) || is_it(index.name)) return upsert_by(table, index);
   }
   if (is_it(table.name + "_pkey") || is_it(table.primary_key_index_name) || is_it(descriptor_of(table).primary_key().name))
-    return {.keys = key_values(table, table.declared_key())};
+    return {.keys = key_values(table, table.has_key_beside_rowid() ? table.primary_key : table.declared_key())};
   stop("42704", fmt::format("constraint \"{}\" for table \"{}\" does not exist", name, table.name), offset);
 }
 

@@ -311,6 +311,7 @@ class Printer {
       case From::Shape::join: return join(from);
       case From::Shape::subquery: put("(", *from.query, ")"); break;
       case From::Shape::function:
+        out_.table_functions.push_back(from.name);
         put(is_word(from.name) ? sql_name(from.name) : sql::quote_name(from.name), "("), list("", from.arguments), put(")");
         break;
       default:

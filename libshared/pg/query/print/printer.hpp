@@ -18,7 +18,8 @@ using Slots = std::map<int32_t, Value>;
 
 struct Printed {
   std::string sql;
-  size_t parameters = 0;  // the highest number among them
+  size_t parameters = 0;                          // the highest number among them
+  std::vector<std::string> table_functions = {};  // in any FROM
 };
 
 /// `is_view`: its columns get the names of Select::names().

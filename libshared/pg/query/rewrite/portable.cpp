@@ -14,8 +14,8 @@
 #include "pg/type/column_conversion.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
-#include "sql/row/sqlite_features.hpp"
 #include "sql/schema_text/expression_text.hpp"
+#include "sql/schema_text/sqlite_features.hpp"
 
 namespace ddb::pg::queries {
 

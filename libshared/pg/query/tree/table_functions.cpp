@@ -11,10 +11,11 @@
 #include "pg/type/array.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/long_call.hpp"
-#include "sql/parse/possible_names.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/parse/sources.hpp"
 #include "sql/row/module.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -188,6 +189,13 @@ class LentCursor : public sqlite3_vtab_cursor {
   size_t size_ = 0;
 };
 
+/// nullptr: it is none of these functions.
+const sqlite3_module* module_named(std::string_view name) {
+  if (name.starts_with(unnest_prefix.substr(1))) return &sql::table_module<NamedTable, UnnestCursor>;
+  if (name.starts_with(lent_prefix.substr(1))) return &sql::table_module<NamedTable, LentCursor>;
+  return name.starts_with(lateral_prefix.substr(1)) ? &sql::table_module<NamedTable, LateralCursor> : nullptr;
+}
+
 }  // namespace
 
 std::string unnest_function(size_t arrays, const std::vector<std::string>& columns, uint64_t texts) {
@@ -220,25 +228,29 @@ LentRows::LentRows(const sql::SpillList& rows) {
 
 LentRows::~LentRows() { lent_lists.erase(handle_); }
 
-bool TableFunctions::any_in(std::string_view sql) {
-  return sql::may_name(sql, unnest_prefix.substr(1)) || sql::may_name(sql, lateral_prefix.substr(1));
+std::vector<std::string> TableFunctions::called_by(std::string_view sql) {
+  std::vector<std::string> names;
+  if (!sql.contains('"')) return names;  // their names need quotes
+  const sql::ParsedStatement s = sql::parse_statement(sql);
+  for (const sql::SourceName& source : sql::sources_of(s))
+    if (std::string name = s.name(source.name); module_named(name) != nullptr) names.push_back(std::move(name));
+  return names;
 }
 
-bool TableFunctions::add_for(std::string_view sql) {
-  bool added = true;
-  const auto add = [&](std::string_view name) {
-    const sqlite3_module* const module = name.starts_with(unnest_prefix.substr(1)) ? &sql::table_module<NamedTable, UnnestCursor>
-                                         : name.starts_with(lent_prefix.substr(1)) ? &sql::table_module<NamedTable, LentCursor>
-                                         : name.starts_with(lateral_prefix.substr(1))
-                                             ? &sql::table_module<NamedTable, LateralCursor>
-                                             : nullptr;
-    if (module == nullptr || known_.contains(name)) return;
-    added = added && known_.size() < functions_max &&
-            sqlite3_create_module_v2(db_, std::string{name}.c_str(), module, nullptr, nullptr) == SQLITE_OK;
-    if (added) known_.emplace(name);
-  };
-  if (any_in(sql)) sql::for_each_name(sql, add);
-  return added;
+std::vector<std::string> TableFunctions::called_by(const sql::SchemaObject& view) {
+  const auto is_one = [](const auto& function) { return module_named(function.first) != nullptr; };
+  return std::ranges::any_of(descriptor_of(view).uses.functions, is_one) ? called_by(view.sql) : std::vector<std::string>{};
+}
+
+bool TableFunctions::add(std::span<const std::string> names) {
+  for (const std::string& name : names) {
+    if (module_named(name) == nullptr || known_.contains(name)) continue;
+    if (known_.size() >= functions_max ||
+        sqlite3_create_module_v2(db_, name.c_str(), module_named(name), nullptr, nullptr) != SQLITE_OK)
+      return false;
+    known_.insert(name);
+  }
+  return true;
 }
 
 }  // namespace ddb::pg

@@ -11,6 +11,7 @@
 
 #include "base/bytes.hpp"
 #include "codec/value.hpp"
+#include "sql/parse/schema.hpp"
 #include "sql/row/spill_list.hpp"
 
 struct sqlite3;
@@ -52,9 +53,12 @@ class LentRows {
 class TableFunctions {
  public:
   explicit TableFunctions(sqlite3* db) : db_{db} {}
-  static bool any_in(std::string_view sql);
-  /// False: there are too many.
-  bool add_for(std::string_view sql);
+  /// Returns the names of those among the sources of a statement or view.
+  static std::vector<std::string> called_by(std::string_view sql);
+  static std::vector<std::string> called_by(const sql::SchemaObject& view);
+  /// Ignores the names of other functions. False: there are too many.
+  bool add(std::span<const std::string> names);
+  bool add_for(std::string_view sql) { return add(called_by(sql)); }
 
  private:
   static constexpr size_t functions_max = 10'000;

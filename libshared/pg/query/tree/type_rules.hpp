@@ -42,7 +42,8 @@ struct Kind {
   bool explicit_collation = false;  // a COLLATE within this expression has chosen `collation`
   bool ascii_case = false;          // its collation is "C" or the like, in which only the letters of ASCII have a case
   std::shared_ptr<const std::vector<NamedKind>> fields = {};  // of a record, or of those in an array
-  std::string domain = {};  // its stored name, or that of an array's elements; empty: it has none
+  std::string domain = {};   // its stored name, or that of an array's elements; empty: it has none
+  bool admits_null = false;  // in spite of `domain`, which a variable has from a column; never under ddb.strict
 };
 
 /// What a query or a table gives.

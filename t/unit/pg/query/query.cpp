@@ -5,6 +5,7 @@
 #include <string>
 
 #include "pg/define/statement.hpp"
+#include "pg/parse/parameters.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/translate/query_reader.hpp"

@@ -5,6 +5,7 @@
 
 #include "sql/access/policy_roles.hpp"
 #include "sql/catalog/databases.hpp"
+#include "sql/catalog/session_defaults.hpp"
 #include "sql/catalog/stored_access.hpp"
 #include "unit/sql/database.hpp"
 
@@ -97,7 +98,7 @@ TEST_CASE_FIXTURE(TwoDatabases, "SE19: what is revoked from an owner stays revok
   CHECK(script(*first, "GRANT DELETE ON t TO ada; DELETE FROM t") == "");
 }
 
-TEST_CASE("SC23: a role, a table and a row commit together, at whichever request the gateway dies") {
+TEST_CASE("SC23: a role, its settings, a table and a row commit together, at whichever request the gateway dies") {
   int recovered = 0;
   for (int last = 0, left = -1; left < 0; ++last) {
     CAPTURE(last);
@@ -105,6 +106,8 @@ TEST_CASE("SC23: a role, a table and a row commit together, at whichever request
     test::Database& cluster = both.cluster;
     REQUIRE(script(*both.first,
                    "BEGIN; CREATE ROLE cyd; CREATE TABLE u(a); GRANT SELECT ON u TO cyd; INSERT INTO t VALUES (1)") == "");
+    const auto cyd = sql::DefaultsRole::named("cyd", both.first->changed_roles().get());
+    REQUIRE(both.first->edit_defaults({.role = cyd, .name = "timezone", .value = "CET"}));
     left = last;
     cluster.meta.on_request = cluster.kv.on_request = [&](const char*) {
       return --left < 0 ? fail(Code::unavailable, "the gateway is dead") : Result<void>{};
@@ -124,6 +127,7 @@ TEST_CASE("SC23: a role, a table and a row commit together, at whichever request
     CHECK((both.role("cyd") != nullptr) == has_row);
     CHECK((both.shop->schema()->find_table("u") != nullptr) == has_row);
     CHECK(sql::access_of(*both.shop->schema())->grants.empty() != has_row);
+    CHECK(sql::read_defaults(cluster.meta).value().empty() != has_row);
     recovered += has_row && !is_published ? 1 : 0;
   }
   CHECK(recovered > 0);

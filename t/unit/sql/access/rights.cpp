@@ -2,10 +2,10 @@
 #include <doctest/doctest.h>
 
 #include "sql/access/grants.hpp"
-#include "sql/access/password_expiry.hpp"
 #include "sql/access/scram.hpp"
 #include "sql/execute/pausing_rows.hpp"
 #include "sql/numbering/sequence.hpp"
+#include "sql/parse/password_expiry.hpp"
 #include "unit/sql/database.hpp"
 
 using namespace ddb;

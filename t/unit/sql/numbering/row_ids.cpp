@@ -236,3 +236,27 @@ TEST_CASE("numbers: an ordered course rises from turn to turn, also after long o
     }
   }
 }
+
+TEST_CASE("WL10: turns that lease ahead draw without requests, and leave no gaps") {
+  ddb::test::MemoryMeta meta;
+  ddb::test::MemoryKv kv;
+  RowIds one{meta, kv, 1}, two{meta, kv, 2};
+  int64_t last = 0;
+  for (uint64_t count = 1; count <= 20; ++count) {
+    RowIds& ids = count % 2 == 0 ? one : two;
+    ids.read_ahead(7);
+    const uint64_t before = meta.requests();
+    ids.begin_turn(RowIds::Surplus::given_back);
+    ids.lease_ahead(7, 20);
+    for (uint64_t i = 0; i < count; ++i) CHECK(*ids.next(7, false) == ++last);
+    CHECK(meta.requests() == before + 1);
+    CHECK(ids.take_demand().at(7) == count);
+    CHECK(ids.has_surplus(7) == (count < 20));
+    ids.give_back(7);
+  }
+  one.read_ahead(7);
+  CHECK(*two.next(7, false) == ++last);
+  two.give_back(7);
+  one.begin_turn(RowIds::Surplus::given_back);
+  CHECK(*one.next(7, false) == ++last);  // although what it has read is stale
+}

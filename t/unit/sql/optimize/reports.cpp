@@ -1,4 +1,4 @@
-// RP1 to RP8: the plans of reports, and their answers beside those of stock SQLite.
+// RP1 to RP9: the plans of reports, and their answers beside those of stock SQLite.
 #include <initializer_list>
 #include <string>
 
@@ -45,14 +45,19 @@ TEST_CASE("reports: the remainder keeps names, affinities, collations and orders
       {"SELECT CAST(n + 1 AS TEXT) = 6, count(*) FROM a GROUP BY CAST(n + 1 AS TEXT)", "aggregate"},
       {"SELECT q.s FROM (SELECT s, count(*) FROM a GROUP BY s LIMIT 2) AS q WHERE q.s = 'A'", "top N"},
       {"SELECT -id AS n FROM a WHERE n > 0 ORDER BY n LIMIT 2 OFFSET 1", "top N"},
-      {"SELECT b.* FROM a JOIN b ON b.n = a.n ORDER BY id DESC LIMIT 3", "top N"},
+      {"SELECT b.* FROM a JOIN b ON b.n = a.n ORDER BY id DESC, a.id LIMIT 3", "top N"},
       {"SELECT n, count(*) FROM a GROUP BY n ORDER BY 2 DESC LIMIT 2", "top N"},
       {"SELECT count(*) FROM a WHERE n > 9 HAVING count(*) = 0", "filter"},
       {"SELECT n, rank() OVER (ORDER BY count(*)), (SELECT count(*) FROM b WHERE b.n = a.n) FROM a GROUP BY n", "aggregate"},
       {"SELECT s, max(id) FROM a GROUP BY n", "scan a (project)"},
       {"SELECT group_concat(s) FROM a WHERE n * 2 > 0", "scan a (where"},
-      {"SELECT group_concat(b.id) FROM a LEFT JOIN b ON b.id = a.n", "shows the order"},
-      {"SELECT sum(r) = (SELECT sum(r) FROM b) FROM a JOIN b USING (id)", "sums of floats"},
+      {"SELECT group_concat(b.id) FROM a LEFT JOIN b ON b.n = a.n", "shows the order"},
+      {"SELECT sum(r) FROM b LEFT JOIN a ON a.id = b.a", "left hash"},
+      {"SELECT sum(r / 3) FROM a LEFT JOIN b ON b.n = a.n", "sort"},
+      {"SELECT sum(a.n / 4.0) FROM a JOIN b USING (n)", "inner hash"},
+      {"SELECT a.id, row_number() OVER (ORDER BY b.id, a.id) FROM a JOIN b USING (n)", "check for ties"},
+      {"SELECT count(*) FROM a WHERE abs(n) > 5 AND id > 2", "check for errors"},
+      {"SELECT count(*) FROM a JOIN b USING (id) WHERE json_extract(a.n + b.n, '$')", "several tables may fail"},
   });
 }
 

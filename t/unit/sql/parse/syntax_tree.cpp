@@ -9,6 +9,8 @@
 #include <optional>
 #include <random>
 
+#include "sql/parse/database_names.hpp"
+#include "sql/parse/node_search.hpp"
 #include "unit/sql/database.hpp"
 #include "unit/support/skip.hpp"
 
@@ -181,4 +183,28 @@ TEST_CASE("a statement is parsed once") {
   const ParsedStatement s = parse_statement("SELECT 1");
   const SyntaxTree* const tree = &s.tree();
   CHECK(&ParsedStatement{s}.tree() == tree);
+}
+
+TEST_CASE("a column, an alias, a literal or a comment is no call, relation, database or order") {
+  const ParsedStatement s =
+      parse_statement("SELECT changes, aux.like, 'v' /* CAST */, f(1) FROM t aux ORDER BY last, desc DESC NULLS FIRST");
+  REQUIRE(calls_within(s, s.all()).size() == 1);
+  CHECK(s.at(calls_within(s, s.all())[0]) == "f");
+  REQUIRE(relations_within(s, s.all()).size() == 1);
+  CHECK(s.at(relations_within(s, s.all())[0]) == "t");
+  CHECK_FALSE(may_call(s, "changes"));
+  CHECK_FALSE(may_have(s, s.all(), NodeKind::cast));
+  CHECK(database_qualifiers(s).empty());
+  const SyntaxNode& order = *s.tree().root()->child(NodeKind::order_by);
+  CHECK_FALSE(has_nulls_last(s, order[0]));
+  CHECK_FALSE(has_nulls_last(s, order[1]));
+  CHECK(is_descending(s, order[1]));
+}
+
+TEST_CASE("without a tree, a statement may have whatever its words allow") {
+  const ParsedStatement s = parse_statement("VACUUM INTO CAST(changes() AS text)");
+  REQUIRE(s.tree().root() == nullptr);
+  CHECK(may_call(s, "changes"));
+  CHECK(may_have(s, s.all(), NodeKind::cast));
+  CHECK_FALSE(may_have(s, s.all(), NodeKind::select));
 }

@@ -66,10 +66,11 @@ TEST_CASE("identities: a transaction conflicts with another that changes what it
   CHECK(!merges(R"(CREATE TABLE "audit.2024" (a))"));
 }
 
-TEST_CASE("identities: an object is not made in another schema than its statement has named") {
+TEST_CASE("identities: an object gets the one that its statement states, unless a dump would lose its schema") {
   test::Database db;
-  std::string_view named = "shop";
-  const auto session = db.session({.stated_schema = [&](const std::string&) { return named; }});
+  StatedIdentities stated{{"shop.item", {ObjectKind::table, "shop", "Item"}}};
+  std::string& named = stated.front().identity.schema;
+  const auto session = db.session({.identities = &stated});
   SUBCASE("alone") {}
   SUBCASE("in a transaction") { REQUIRE(session->execute("BEGIN")); }
   const std::string create = R"(CREATE TABLE "shop.item" (a))";
@@ -78,5 +79,9 @@ TEST_CASE("identities: an object is not made in another schema than its statemen
   named = "public";
   CHECK(test::error_of(*session, create).sqlstate == "40001");
   named = "shop";
-  CHECK(session->execute(create));
+  REQUIRE(session->execute(create));
+  REQUIRE(session->execute(R"(CREATE INDEX "shop.item_a_idx" ON "shop.item" (a))"));
+  const auto schema = session->schema().value();
+  CHECK(schema->find_table("shop.item")->identity == stated.front().identity);
+  CHECK(schema->find_index("shop.item_a_idx")->identity == ObjectIdentity{ObjectKind::index, "shop", "Item_a_idx"});
 }
