@@ -4,14 +4,19 @@
 #include <optional>
 
 #include "pg/query/bind/binder.hpp"
+#include "pg/query/bind/changed_views.hpp"
 #include "pg/query/bind/scope.hpp"
 #include "pg/query/tree/change.hpp"
 
 namespace ddb::pg::queries {
 
-/// Fills the table, target and policy of `change`, and makes the relation the first source of the scope. Returns the condition of the
+/// Fills the table, target and policy of `change`, and makes the relation the first source of the scope. Returns the
 /// views through which it is changed. 42P01; 55000 for a view that is not simple and has no trigger.
-std::optional<Value> bind_changed_relation(Binder& binder, const Node& relation, Change& change, Scope& scope);
+ChangedViews bind_changed_relation(Binder& binder, const Node& relation, Change& change, Scope& scope);
+
+/// Returns for each column of a view whether it can be written. nullopt: the view takes no such change.
+/// `with_triggers`: INSTEAD OF triggers count, and not only rules.
+std::optional<std::vector<bool>> writable_columns(Binder& binder, const sql::View& view, Change::Verb verb, bool with_triggers);
 
 /// Returns the column that stores one of that source. 0A000 if a view computes it.
 const sql::Column& column_behind(const Column& column, const sql::Table& table);
