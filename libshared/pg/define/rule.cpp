@@ -74,6 +74,12 @@ class RuleReader {
     if (!out_.instead || root_["whereClause"]) stop("0A000", "RETURNING lists are only supported in unconditional INSTEAD rules");
     if (action["fromClause"] || action["usingClause"])
       unsupported("RETURNING beside FROM or USING in a rule", "use an INSTEAD OF trigger");
+    const auto is_of_row = [](const Node* one) {
+      const std::string_view row = (*one)["fields"].at(0).text();
+      return row == "new" || row == "old";
+    };
+    if (std::ranges::none_of(nodes_with(action, "fields"), is_of_row))  // PostgreSQL may run it once for all rows
+      unsupported("RETURNING in a rule that uses neither OLD nor NEW", "use an INSTEAD OF trigger");
     const size_t list = returned.at(0).offset(), name = action["relation"].offset();
     const Node& alias = action["relation"]["alias"]["aliasname"];
     out_.statements.push_back(edits_.apply(part.begin, source_.tokens()[source_.token_at(list) - 1].offset));

@@ -75,7 +75,7 @@ class ChangePlanner {
       case Part::generated:
       case Part::index: return of_own_column ? Fate::keep : change.kind == Use::label ? Fate::rebuild : Fate::print;
       case Part::foreign_key: return Fate::keep;
-      case Part::partition_key: return Fate::refuse;
+      case Part::partition_key: return sql::same_name(change.object, one.owner) ? Fate::keep : Fate::refuse;
     }
     return Fate::refuse;
   }

@@ -211,6 +211,8 @@ constexpr std::pair<std::string_view, uint32_t> unlisted_types[]{
 std::string shown_type_words(const Call& call, uint32_t type, int32_t modifier) {
   for (const auto& [name, number] : unlisted_types)
     if (number == type) return std::string{name};
+  for (const SystemRelation& one : system_relations())
+    if (row_type_number(one) == type) return std::string{one.name};
   const auto schema = call.schema();
   const auto made = made_type(*schema, type);
   const std::string stored = made ? made->name : domain_name(*schema, type);
@@ -257,6 +259,7 @@ SqlResult<std::optional<int64_t>> find_type_number(const Call& call, std::string
         made_type(*schema, stored) || schema->find_type(stored) != nullptr)
       return number_of_type(*schema, fmt::format("{}.{}{}", sql::quote_name(where), sql::quote_name(own), rest));
   if (const auto number = is_own && rest.empty() ? look_up(unlisted_types, own) : std::nullopt) return *number;
+  if (const auto* const system = is_own && rest.empty() ? find_system_relation(own) : nullptr) return row_type_number(*system);
   if (is_own && queries::is_missing_type(own)) return refuse("0A000", fmt::format("the number of type {} is not supported", own));
   return std::nullopt;
 }

@@ -1,4 +1,6 @@
 // Functions with which tools read the catalogs, and that information_schema is built on.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cstdint>
 #include <optional>

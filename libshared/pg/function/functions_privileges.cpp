@@ -7,6 +7,7 @@
 
 #include "base/text.hpp"
 #include "pg/catalog/values.hpp"
+#include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/refusals.hpp"
 #include "pg/function/call.hpp"

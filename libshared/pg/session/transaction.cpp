@@ -171,6 +171,8 @@ Tag Transaction::begin(const BeginCommand& command) {
 Tag Transaction::end(const EndCommand& command) {
   const bool commit = command.commit && !has_failed();
   if (!in_block()) {
+    if (command.chain && state_.settings.parsed().strict)
+      return refuse("25P01", std::string{commit ? "COMMIT" : "ROLLBACK"} + " AND CHAIN can only be used in transaction blocks");
     notices_.notice(Severity::warning, "25P01", "there is no transaction in progress");
     if (!is_implicit()) return end_early_settings(commit), commit ? "COMMIT" : "ROLLBACK";
   }

@@ -117,6 +117,7 @@ std::set<std::string> relations_with_bodies(const Schema& schema, const std::set
   const auto may_be_one = [](const Trigger* trigger) { return is_rule(*trigger) || calls_routine(trigger->sql); };
   if (bodies.empty() || (with_programs.empty() && std::ranges::none_of(bodies, may_be_one))) return out;
   std::multimap<std::string, std::string> writers;  // by what they change: the relations of these triggers
+  std::map<std::string, bool> first_rule_is_also;   // by relation
   for (const Trigger* const trigger : bodies) {
     const ParsedStatement s = parse_statement(trigger->sql);
     const TriggerHead head = parse_trigger(s);
@@ -125,6 +126,8 @@ std::set<std::string> relations_with_bodies(const Schema& schema, const std::set
     // SQLite never sees the rows of a view that has a program.
     const bool shares_view = with_programs.contains(host) && !head.instead_of.empty();
     if (shares_view || effects_of(s, s.all()).calls_volatile_routine || replaces_change(*trigger, s, head)) out.insert(host);
+    // SQLite would skip the ALSO rules for a row that an INSTEAD rule takes.
+    if (is_rule(*trigger) && first_rule_is_also.emplace(host, head.is_after).first->second != head.is_after) out.insert(host);
   }
   std::multimap<std::string, std::string> parents;  // by the child that their changes act on
   for (const ForeignKey& key : foreign_keys(schema))

@@ -11,6 +11,8 @@
 #include "pg/query/bind/partitions.hpp"
 #include "pg/query/bind/sources.hpp"
 #include "pg/query/tree/build.hpp"
+#include "pg/query/tree/walk.hpp"
+#include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
@@ -75,6 +77,20 @@ const sql::View* changed_view_named(const sql::Schema& schema, const std::string
 
 UpdatableView changed_table(Binder& binder, const sql::Table& table) {
   return {{std::shared_ptr<void>{}, &table}, changed_source(binder, table)};
+}
+
+/// Returns an expression of a view in which subqueries have the rights of that view.
+Value with_rights_of(Binder& binder, const sql::View& view, const Value& value) {
+  if (!value.has(Trait::subquery) || view.id >= temporary_ids) return value;
+  const std::string mark = binder.view_paths.add({.uses = {{view.name}}});
+  Mapper marking;
+  marking.from = [&](const From& from) {
+    From out = mapped(from, marking);
+    if (out.shape == From::Shape::relation && out.view_path.empty() && (out.table != nullptr || out.view != nullptr))
+      out.view_path = mark;
+    return out;
+  };
+  return mapped(value, marking);
 }
 
 /// They come before those of the views below, which only an INSERT falls back on.
@@ -215,6 +231,12 @@ const sql::Column& changed_column(const sql::Table& table, const Node& target, c
   }
   stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", name, rows.is_view ? rows.name : table.name),
        target.offset());
+}
+
+const Value* view_default(const Scope& scope, const sql::Column& column) {
+  const std::vector<Column>& all = scope.sources.front().defaults;
+  const auto found = std::ranges::find(all, column.name, &Column::name);
+  return found != all.end() ? &found->value : nullptr;
 }
 
 }  // namespace ddb::pg::queries

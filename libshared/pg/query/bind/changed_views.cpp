@@ -167,29 +167,10 @@ void apply_views(Binder& binder, const ChangedViews& views, const Source& rows, 
   change.view_path = binder.view_paths.add(std::move(path));
 }
 
-Value with_rights_of(Binder& binder, const sql::View& view, const Value& value) {
-  if (!value.has(Trait::subquery) || view.id >= temporary_ids) return value;
-  const std::string mark = binder.view_paths.add({.uses = {{view.name}}});
-  Mapper marking;
-  marking.from = [&](const From& from) {
-    From out = mapped(from, marking);
-    if (out.shape == From::Shape::relation && out.view_path.empty() && (out.table != nullptr || out.view != nullptr))
-      out.view_path = mark;
-    return out;
-  };
-  return mapped(value, marking);
-}
-
 Source as_excluded(Source rows) {
   for (Column& column : rows.columns) column.value = moved_to_excluded(column.value, rows.id);
   rows.id = excluded_source;
   return rows;
-}
-
-const Value* view_default(const Scope& scope, const sql::Column& column) {
-  const std::vector<Column>& all = scope.sources.front().defaults;
-  const auto found = std::ranges::find(all, column.name, &Column::name);
-  return found != all.end() ? &found->value : nullptr;
 }
 
 }  // namespace ddb::pg::queries

@@ -7,6 +7,7 @@
 
 #include "pg/query/bind/assignments.hpp"
 #include "pg/query/bind/changed_relation.hpp"
+#include "pg/query/bind/changed_views.hpp"
 #include "pg/query/bind/conversions.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/null_keys.hpp"

@@ -80,6 +80,7 @@ bool may_reread_table(const Change& bound) {
 
 bool has_single_key(const sql::Table& table) {
   const auto& key = table.declared_key();
+  if (table.identity.kind == sql::ObjectKind::partition && key[0].column == sql::rowid_column) return false;  // its view has none
   return key.size() == 1 &&
          (table.clustering != sql::Clustering::primary_key || table.primary_key.empty() || table.column(key[0].column)->not_null);
 }
