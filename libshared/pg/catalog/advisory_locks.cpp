@@ -13,6 +13,7 @@ namespace ddb::pg {
 namespace {
 
 constexpr Duration nap_min = std::chrono::milliseconds{5};
+constexpr uint32_t unknown_session = 0;
 constexpr size_t erased_together = 50;
 constexpr Duration nap_max = std::chrono::milliseconds{200};
 
@@ -104,6 +105,7 @@ Result<std::vector<uint32_t>> AdvisoryLocks::try_take(const std::string& name, b
     if (auto others = holders.blockers_of(holder, shares); !others.empty()) return others;
     if (shares && holders.sharers.contains(holder)) revision = holders.sharers.at(holder);  // the write has come to pass
     if (!shares && holders.sole == holder) revision = holders.revision;
+    if (!put && revision == Revision{}) return std::vector{unknown_session};  // the caller decides whether to ask again
   }
   if (held_.empty()) oldest_ = *lease;
   hold(name, held_.try_emplace(name, Held{.revision = revision, .lease = *lease, .key = own}).first->second, until_commit);

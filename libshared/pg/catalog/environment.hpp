@@ -77,8 +77,8 @@ struct Environment {
   /// Of all gateways, added up; and a call that has them forget it.
   std::function<std::vector<gateway::StatementTotals>()> statements = {};
   std::function<void()> reset_statements = [] {};
-  sql::Routines* routines = nullptr;  // calls users' functions
-  bool is_dry_pass = false;           // sql::TriggerPass::dry
+  sql::Routines* routines = nullptr;                        // calls users' functions
+  bool is_dry_pass = false;                                 // sql::TriggerPass::dry
   std::function<std::string()> query = {};                  // the text of the client's statement
   std::function<std::vector<std::string>()> channels = {};  // that the client listens to
   std::function<int64_t()> trigger_depth = [] { return 0; };

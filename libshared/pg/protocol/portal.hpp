@@ -26,6 +26,7 @@ struct CursorState {
   std::shared_ptr<Statement> keyed = {};  // runs in place of the portal's statement; null: there is none, nor are the next two
   std::string table = {};                 // as queries::KeyedQuery's
   size_t key_size = 0;
+  bool awaits_commit = false;  // WITH HOLD, of a transaction that may still roll back
 };
 
 struct Portal {

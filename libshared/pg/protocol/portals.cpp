@@ -45,7 +45,11 @@ SqlResult<Portal*> Portals::adopt(const std::string& name, const routines::OpenC
 
 void Portals::end_transaction() {
   cursors_->clear();
-  if (!portals_.empty()) erase_where([](const auto& one) { return !one.second.cursor || !one.second.cursor->hold; });
+  if (portals_.empty()) return;
+  erase_where([this](const auto& one) {
+    const auto& cursor = one.second.cursor;
+    return !cursor || !cursor->hold || (cursor->awaits_commit && !transaction_.is_open());
+  });
 }
 
 void Portals::erase_where(const std::function<bool(const All::value_type&)>& goes) {
@@ -104,6 +108,12 @@ Tag Portals::declare(const Statement& declaration, const DeclareCommand& command
   }
   if (command.hold) must(hold_rows(made));
   Portal& portal = portals_.try_emplace(command.cursor, std::move(made)).first->second;
+  portal.cursor->awaits_commit = command.hold && transaction_.is_open();
+  if (portal.cursor->awaits_commit)
+    transaction_.effects().after_commit([this, name = command.cursor] {
+      if (const auto kept = portals_.find(name); kept != portals_.end() && kept->second.cursor)
+        kept->second.cursor->awaits_commit = false;
+    });
   // Its first row fixes the snapshot. Effects and the errors of values wait for FETCH.
   if (portal.started || locks || query->written.effects.volatility == sql::Volatility::effects) return "DECLARE CURSOR";
   const auto started = start_cursor(portal);

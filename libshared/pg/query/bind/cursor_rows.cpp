@@ -12,6 +12,7 @@
 #include "pg/query/tree/refusal.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/type/name_resolver.hpp"
+#include "sql/schema_text/row_security.hpp"
 
 namespace ddb::pg::queries {
 
@@ -22,7 +23,8 @@ std::vector<std::string> cursor_key_of(const sql::Table& table, const sql::Schem
   std::vector<std::string> out;
   for (const sql::KeyColumn& part : table.primary_key) out.push_back(table.column(part.column)->name);
   const bool is_view = schema.find_view(table.name) != nullptr || schema.temporary_views.contains(table.id);
-  if (out.empty() && !is_view && table.find_column("rowid") == nullptr) out.emplace_back("rowid");
+  if (out.empty() && !is_view && table.find_column("rowid") == nullptr && !sql::RowSecurity::of(schema, table.name).enabled)
+    out.emplace_back("rowid");
   return out;
 }
 
@@ -71,7 +73,8 @@ Value bind_current_of(Binder& binder, const Node& statement, const Change& chang
   node.skip();
   const size_t offset = statement["relation"].offset();
   const std::vector<std::string> key = cursor_key_of(*change.table, binder.context.schema);
-  if (key.empty() || scope.sources.front().is_view) unsupported("WHERE CURRENT OF on a view", offset);
+  if (scope.sources.front().is_view) unsupported("WHERE CURRENT OF on a view", offset);
+  if (key.empty()) unsupported("WHERE CURRENT OF on this relation", offset, "use a table with a primary key");
   for (const Node& assigned : statement["targetList"])
     if (std::ranges::count(key, assigned["name"].text()) > 0)  // the cursor would lose its row
       unsupported("changing the primary key WHERE CURRENT OF", assigned.offset(),
