@@ -15,7 +15,7 @@ namespace ddb::pg {
 struct PortalsUses {
   SessionState& state_;
   SqlConnection& connection_;
-  const Transaction& transaction_;
+  Transaction& transaction_;
   Planner& planner_;
   Executor& executor_;
   Locking& locking_;
