@@ -489,6 +489,7 @@ SqlResult<ZonedTime> zoned_time_in(const Call& call, const std::string& name, co
   const auto zone = zone_named(name);
   if (!zone) return unknown_zone(name);
   const int64_t present = call.beginning(), ahead = zone->to_wall(present) - present;
+  if (std::abs(ahead) >= 16 * 3'600'000'000) return refuse("22009", "time zone displacement out of range");
   return ZonedTime{clock_at(zoned.in_utc() + ahead), static_cast<int32_t>(ahead / 1'000'000)};
 }
 

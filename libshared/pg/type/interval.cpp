@@ -166,6 +166,12 @@ std::optional<Interval> iso_half_of(std::string_view text, bool time) {
   return sum;
 }
 
+/// Releases have stored more months and days than PostgreSQL's 32 bits hold: a billion years.
+bool is_readable(const std::optional<Interval>& interval) {
+  constexpr int64_t most = int64_t{1} << 36;
+  return interval && interval->months / most == 0 && interval->days / most == 0;
+}
+
 /// "1:02:03.5", without a sign.
 std::string unsigned_clock(int64_t length, int hour_digits) {
   constexpr int64_t hour = 3'600'000'000;
@@ -265,7 +271,7 @@ std::optional<Interval> interval_of(std::string_view text, int32_t modifier, boo
   if (text.size() > 1 && take_prefix(text, "P")) {
     const auto date = iso_half_of(take_while(text, [](char c) { return c != 'T'; }), false);
     const auto time = take_prefix(text, "T") ? iso_half_of(text, true) : Interval{};
-    return date && time ? plus(*date, *time) : std::nullopt;
+    return is_readable(date) && time ? plus(*date, *time) : std::nullopt;
   }
   auto fields = written_fields(text);
   if (!fields || fields->empty()) return std::nullopt;
@@ -298,7 +304,7 @@ std::optional<Interval> interval_of(std::string_view text, int32_t modifier, boo
     sum = plus(*sum, *part);
     if (*kind == unit_of("hour")->length) unit = unit_of("day");
   }
-  if (!any || !sum) return std::nullopt;
+  if (!any || !is_readable(sum)) return std::nullopt;
   return back ? times(*sum, -1) : sum;
 }
 

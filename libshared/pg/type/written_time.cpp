@@ -517,6 +517,8 @@ SqlResult<std::string> stored_time(std::string_view text, uint32_t type, const Z
   if (!infinity.empty()) return std::string{infinity};
   if (clock) {
     const std::string time = time_text(wall - day * day_microseconds);
+    if (type == oid::timetz && ahead.value_or(0) / (16 * 3600) != 0)
+      return refuse("22009", fmt::format("time zone displacement out of range: \"{}\"", text));
     if (type == oid::time || ahead) return type == oid::time ? time : time + offset_text(*ahead);
     if (const auto dated = decoder.named_midnight()) return time + session.offset(session.to_moment(*dated + wall));
     const bool is_known = now || session.offset(0) == session.offset(183 * day_microseconds);  // winter and summer
