@@ -68,7 +68,9 @@ std::vector<TypeRow> built_in_types() {
     row.category = type.category, row.size = type.size, row.element = type.oid == oid::name ? oid::character : type.element;
     if (const Type& array = array_type_of(type.oid); array.element == type.oid) row.array = array.oid;
   }
-  out.push_back({24, "regproc", "regproc", 'b', 'N', 4});  // pg_attribute names it
+  // No value has these, but pg_attribute and pg_proc name them.
+  out.push_back({24, "regproc", "regproc", 'b', 'N', 4});
+  out.push_back({2278, "void", "void_", 'p', 'P', 4});
   return out;
 }
 
