@@ -147,8 +147,9 @@ Upsert bind_upsert(Binder& binder, const Node& clause, const sql::Table& table, 
                : target["conname"] ? upsert_by_constraint(table, target["conname"].text(), target.offset(), binder.context.strict)
                                    : upsert_by_keys(binder, table, target, scope);
   if (clause["action"].text() == "ONCONFLICT_NOTHING") return out;
-  if (sql::same_name(table.name, excluded_source))
-    unsupported("ON CONFLICT DO UPDATE of a table named excluded", clause.offset(), "rename the table");
+  const auto is_proposed = [](const Node* reference) { return reference->peek("fields").at(0).text() == excluded_source; };
+  if (sql::same_name(table.name, excluded_source) && std::ranges::any_of(nodes_with(clause, "fields"), is_proposed))
+    unsupported("reading the proposed row of a table named excluded", clause.offset(), "rename the table");
   Source& excluded = scope.sources.emplace_back(scope.sources.front().is_view ? as_excluded(scope.sources.front())
                                                                               : source_of(table, excluded_source));
   // PostgreSQL finds a name without a table ambiguous; to SQLite it is the stored row's.
