@@ -107,6 +107,8 @@ class PrivilegeQuestion {
 
   Answer on_role() const {
     const uint64_t member = user(), group = role_at(object_);
+    if (group == sql::everybody && !is_oid() && !role_number(environment_, call_.text(object_)))
+      define::stop("42704", is_missing("role", call_.text(object_)));
     const sql::Rights rights = rights_on(*schema_);
     const sql::Access& all = roles_of(environment_);
     const auto is_admin = [&](const sql::Role& one) {
