@@ -6,6 +6,7 @@
 #include "pg/execute/statement_traits.hpp"
 #include "pg/parse/parameters.hpp"
 #include "pg/protocol/copy_out.hpp"
+#include "pg/translate/binding.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/list_text.hpp"
 #include "pg/type/namespaces.hpp"
@@ -150,15 +151,24 @@ Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> p
 
 Tag Dispatcher::perform_sql(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
   if (locking.finds_rows_first(statement)) return locking.run(statement, parameters, rows, alone);
-  if (statement.written.may_commit && !connection->is_running())
-    return host.run_procedure(alone, [&] { return call_procedure(statement, parameters, rows); }, rows);
+  if (statement.written.may_commit && !connection->is_running() && !transaction.in_block()) {
+    const bool is_first = alone && !transaction.is_open();
+    return host.run_procedure(alone, [&] { return call_procedure(statement, parameters, rows, is_first); }, rows);
+  }
   if (statement.kind == sql::StatementKind::create) return definers.relations.run_create(statement, parameters, alone);
   return executor.run_sql(statement, parameters, rows, alone);
 }
 
-Tag Dispatcher::call_procedure(const Statement& call, std::span<const sql::Parameter> parameters, Receiver& rows) {
-  NoRows none;
-  const auto outputs = interpreter.call_procedure([&] { must(executor.execute_sql(call, parameters, none)); });
+/// `is_first`: nothing has run before it in its transaction.
+Tag Dispatcher::call_procedure(const Statement& call, std::span<const sql::Parameter> parameters, Receiver& rows, bool is_first) {
+  const auto outputs = interpreter.call_procedure([&] {
+    NoRows none;
+    must(executor.execute_sql(call, parameters, none));
+    // K13: a replay of this SQL would run the procedure once more. If no argument can have written, the body gets a new transaction.
+    if (!is_first || callees_in(call.sql()).size() > 1) return connection->note_effect();
+    must(transaction.end_implicit());
+    must(transaction.begin_implicit());
+  });
   if (!outputs) return std::unexpected(outputs.error());
   std::string list;
   std::vector<sql::Parameter> values;

@@ -102,7 +102,8 @@ Command create_range(const Node& node, const Reading& reading) {
   }
   if (element.empty()) stop("42601", "type attribute \"subtype\" is required");
   const uint32_t type = type_of_cast(element);
-  if (element.ends_with("[]") || reading.schema.find_type(element) != nullptr) stop("0A000", "ranges of " + element + " are not supported");
+  if (element.ends_with("[]") || reading.schema.find_type(element) != nullptr)
+    stop("0A000", "ranges of " + element + " are not supported");
   if (type == oid::unknown) stop("42704", "type \"" + element + "\" does not exist");
   if (std::ranges::count(ranged_types, type) == 0)
     stop("0A000", "ranges of " + std::string{type_of(type).words} + " are not supported");

@@ -241,7 +241,7 @@ std::shared_ptr<const Cache::Trigger> Interpreter::trigger(Cache& cache, const s
   auto known = trigger(cache, firing.trigger, 0);
   if (!known->varies_by_partition) return known;
   const auto row = firing.old_row.empty() ? std::span<const Value>{firing.new_row} : firing.old_row;
-  return trigger(cache, firing.trigger, locator_of(cache, firing.trigger).partition_of(host_, row));
+  return trigger(cache, firing.trigger, locator_of(cache, firing.trigger).partition_of(row));
 }
 
 /// `partition`: the id of the row's; zero: as for the relation that it was created on.
@@ -269,6 +269,8 @@ std::shared_ptr<const Cache::Trigger> Interpreter::trigger(Cache& cache, const s
   } else {
     out->row = cache.values.declared(bound_name(schema, stored.table), {});
   }
+  if (partition != 0)  // equal rows let the partitions share the function's compiled statements
+    if (const auto general = trigger(cache, stored, 0); general->positions == out->positions) out->row = general->row;
   const auto built_in = schema.find_routine(command.function + "()") == nullptr ? built_in_trigger(command) : std::nullopt;
   out->function = built_in
                       ? std::make_shared<Function>(Function{*built_in, 0, {}, built_in->name, must(block_of(built_in->body)), {}})
@@ -291,11 +293,11 @@ SqlResult<bool> Interpreter::applies(const sql::Firing& firing) {
 }
 
 SqlResult<uint64_t> Interpreter::partition_of(const sql::Trigger& stored, std::span<const Value> row) {
-  return attempt([&] { return locator_of(*cache(), stored).partition_of(host_, row); });
+  return attempt([&] { return locator_of(*cache(), stored).partition_of(row); });
 }
 
 SqlResult<bool> Interpreter::changes_partition(const sql::Firing& firing) {
-  return attempt([&] { return locator_of(*cache(), firing.trigger).are_apart(host_, firing.old_row, firing.new_row); });
+  return attempt([&] { return locator_of(*cache(), firing.trigger).are_apart(firing.old_row, firing.new_row); });
 }
 
 SqlResult<bool> Interpreter::fire(const sql::Firing& firing) {

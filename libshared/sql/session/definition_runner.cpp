@@ -64,7 +64,8 @@ SqlResult<void> DefinitionRunner::check_privileges(const ParsedStatement& s) {
       return permission_error({Code::refused, "must be owner of " + name, {}, {}});
     }
   }
-  if (s.head.tag == "CREATE VIEW" && !s.head.object.empty()) {  // a change of a partition skips the statement triggers of its root
+  if (s.head.tag == "CREATE VIEW" &&
+      !s.head.object.empty()) {  // a change of a partition skips the statement triggers of its root
     const ObjectDescriptor made = ObjectDescriptor::decode(s.head.object.back(), s.text, ObjectKind::partition);
     const auto* const partition = std::get_if<PartitionDescriptor>(&made.object);
     const Table* const root = partition != nullptr ? schema->find_table(partition->root) : nullptr;

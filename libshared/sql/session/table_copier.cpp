@@ -124,7 +124,8 @@ SqlResult<void> TableCopier::rewrite(const TemporaryRewrite& table) {
   if (done) done = work_.temporary_keys().check_new(*work_.schema());
   if (done) done = run(fmt::format("INSERT INTO {} ({}) SELECT * FROM {}", name, table.columns, rows));
   if (done) done = with_sqlstate(work_.temporary_keys().check_deferred(table.table));
-  if (done && has_orphans(work_.db(), table.table)) return refuse(SqlState::foreign_key_violation, "FOREIGN KEY constraint failed");
+  if (done && has_orphans(work_.db(), table.table))
+    return refuse(SqlState::foreign_key_violation, "FOREIGN KEY constraint failed");
   if (done) done = with_sqlstate(work_.run(triggers));
   return done ? run("DROP TABLE " + rows) : done;
 }
