@@ -152,7 +152,7 @@ Command create_view(const Text& text, const Node& root) {
   root["query"].skip();
   const std::string body =
       layout.is_recursive ? recursive_view_body(text, root, layout.query) : view_text(text, "", layout.query);
-  const bool temporary = text.is_temporary(relation) || names_temporary(body, text.schema());
+  const bool temporary = text.is_temporary(relation) || names_temporary("CREATE VIEW v" + body, text.schema());
   if (temporary && !text.is_temporary(relation) && relation["schemaname"])
     stop("42P16", "cannot create temporary relation in non-temporary schema");
   std::string name = text.new_name(sql::ObjectKind::view, relation, bool{root["replace"]});
