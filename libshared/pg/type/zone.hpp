@@ -35,7 +35,7 @@ struct ZoneRule;
 class Zone {
  public:
   Zone() = default;  // UTC
-  /// "Europe/Berlin", "utc", "UTC+3" (west of it: POSIX), "CST6CDT,M3.2.0,M11.1.0", "interval 02:00:00" (east). nullopt: there is none.
+  /// "Europe/Berlin", "utc", "UTC+3" (west of it: POSIX), "CST6CDT", "interval 02:00:00" (east). nullopt: there is none.
   static std::optional<Zone> find(std::string_view name);
   /// "PST", "msk". CET has no summer time here, while the zone of that name has.
   static std::optional<Zone> abbreviated(std::string_view name);

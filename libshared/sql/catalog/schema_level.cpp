@@ -207,7 +207,8 @@ constexpr std::string_view names_of_level_14[]{"has_language_privilege",
                                                "pg_listening_channels",
                                                "pg_fold_ranges",
                                                "pg_format_array",
-                                               "pg_get_bit", "pg_get_partition_constraintdef",
+                                               "pg_get_bit",
+                                               "pg_get_partition_constraintdef",
                                                "pg_has_lexemes",
                                                "pg_hash_remainder",
                                                "pg_hostmask",
@@ -308,7 +309,8 @@ bool any_computes_at_level_14(const auto& tables, const auto& views, const auto&
   const auto computes = [](const auto& object) { return computes_at_level_14(descriptor_of(object).uses); };
   const auto has_such = [](const Table& table) {
     return any_expressions(table, computes_at_level_14) || has_check_exceptions(table) || table.has_key_beside_rowid() ||
-           has_new_languages(table) || has_multirange_key(table) || std::ranges::any_of(table.second, &Table::has_key_beside_rowid);
+           has_new_languages(table) || has_multirange_key(table) ||
+           std::ranges::any_of(table.second, &Table::has_key_beside_rowid);
   };
   return std::ranges::any_of(tables, has_such) || std::ranges::any_of(views, computes) || std::ranges::any_of(triggers, computes);
 }

@@ -51,7 +51,9 @@ void compare_fields(Binder& binder, Value& left, Value& right, bool equality) {
 
 /// True for two composite types whose fields have the same types, and so the same texts.
 bool are_like_rows(const Kind& a, const Kind& b) {
-  const auto field_type = [](const NamedKind& field) { return std::tie(field.kind.type, field.kind.modifier, field.kind.collation); };
+  const auto field_type = [](const NamedKind& field) {
+    return std::tie(field.kind.type, field.kind.modifier, field.kind.collation);
+  };
   return is_composite(a.type) && is_composite(b.type) && a.fields && b.fields &&
          std::ranges::equal(*a.fields, *b.fields, {}, field_type, field_type);
 }

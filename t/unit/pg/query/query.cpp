@@ -188,7 +188,8 @@ TEST_CASE("SQLite has what each line of the table of functions asks of it") {
   for (const queries::Signature& signature : queries::signatures()) {
     const std::string statement = use_of(signature);
     CAPTURE(statement);
-    CHECK(talk.ask(parse("", statement) + describe('S', "") + sync_point()).starts_with(signature.is_refused() ? "E 0A000" : "1\n"));
+    CHECK(talk.ask(parse("", statement) + describe('S', "") + sync_point())
+              .starts_with(signature.is_refused() ? "E 0A000" : "1\n"));
   }
 }
 
