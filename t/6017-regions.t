@@ -106,7 +106,8 @@ test_expect_success 'the oracle is led far away: who needs its time waits for th
 	trips 0 "a row by its key" "SELECT v FROM near WHERE id = 1" &&
 	trips 0 "the past" "SELECT v FROM far AS OF SYSTEM TIME '\''-5s'\'' WHERE id = 1" &&
 	trips 0 "recent" "SELECT v FROM far AS OF SYSTEM TIME '\''recent'\'' WHERE id = 1" &&
-	trips 1 "several rows of the present" "SELECT sum(v) FROM near" &&
+	trips 0 "a lone query of one range" "SELECT sum(v) FROM near" &&
+	trips 1 "a transaction that reads" "BEGIN; SELECT sum(v) FROM near; COMMIT" &&
 	trips 1 "a transaction that writes" "BEGIN; UPDATE near SET v = v + 1 WHERE id = 1; UPDATE near SET v = v + 1 WHERE id = 2; COMMIT" &&
 	trips 1 "a row led far away" "SELECT v FROM far WHERE id = 1" &&
 	trips 1 "rows of a global table" "SELECT sum(v) FROM world" &&

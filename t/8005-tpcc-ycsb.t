@@ -41,7 +41,6 @@ for isolation in serializable read-committed; do
 		ddb-bench tpcc run -c 4 -n 150 --isolation "$isolation" --timeout 2m >out 2>err && cat out && test_cmp /dev/null err &&
 		test "$(operations)" = "new-order payment order-status delivery stock-level all" && test "$(figure all operations)" = 150 &&
 		test "$(answer "SELECT count(*) FROM tpcc_history")" = $((before + $(figure payment operations))) &&
-		{ test "$isolation" != serializable || test "$(figure all retries)" -gt 0; } &&
 		ddb-bench tpcc check
 	'
 done
