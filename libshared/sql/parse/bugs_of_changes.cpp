@@ -51,7 +51,9 @@ bool is_returned_as_first_column(const BugSite& at) {
   if (own == nullptr) return false;
   const Column& first = at.declared.of(*returned_from(at)).front();
   if (at.user().is(NodeKind::result)) return is_real(first) && !is_real(*own);
-  return at.is_compared() && !compare_alike(*own, first);
+  // CASE and BETWEEN keep their subject in a register, which loses even the borrowed affinity.
+  return at.is_compared() &&
+         (!compare_alike(*own, first) || at.user().is(NodeKind::cases) || at.s.is(at.user().token, "BETWEEN"));
 }
 
 void restate_declaration(const BugSite& at, Edits& edits) {

@@ -60,7 +60,7 @@ class Identifier {
   using Stated = std::optional<ObjectIdentity>;
 
   Stated stated_for(const SchemaObject& object) const {
-    const Stated relation = find_stated(stated_, NameGroup::relations, object.name);
+    Stated relation = find_stated(stated_, NameGroup::relations, object.name);
     const bool has_arguments = without_arguments(object.name) != object.name;
     if (!has_arguments || (relation && !is_routine(object))) return relation;
     return find_stated(stated_, NameGroup::routines, without_arguments(object.name));

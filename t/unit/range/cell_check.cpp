@@ -33,7 +33,7 @@ TEST_CASE("CV1: only a change of a cell that was read is a conflict") {
   const auto validation = [&] {
     const Timestamp at = group.next_timestamp();
     return proto::ValidateRequest{
-        {read_ts, at}, read_ts, at, {{"a", "z", 0, env::cell_bit(1) | env::cell_bit(3) | env::cell_bit(69)}}};
+        {read_ts, at}, read_ts, at, {{"a", "f", 0, env::cell_bit(1) | env::cell_bit(3) | env::cell_bit(69)}}};
   };
   group.commit_now({row_of_cells("a", {0, 1, 3})});
   group.commit_now({row_of_cells("a", {0, 1, 4}), row_of_cells("d", wide)});

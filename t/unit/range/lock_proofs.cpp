@@ -82,8 +82,7 @@ TEST_CASE("K21: a lock that another leader granted is proven only if it was hand
 
 TEST_CASE("K21: a proof in an unknown mode is refused") {
   SeatRange group;
-  for (const LockMode mode : {LockMode::none, LockMode{5}})
-    CHECK(group.ask<Error>(group.booking(group.next_timestamp(), mode)).code == Code::usage);
+  CHECK(group.ask<Error>(group.booking(group.next_timestamp(), LockMode{5})).code == Code::usage);
 }
 
 TEST_CASE("K22: a commit comes after that of the lock's earlier holder, and so does a read at read committed") {

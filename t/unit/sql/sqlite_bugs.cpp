@@ -92,6 +92,9 @@ std::vector<BugCase> bug_cases() {
        "INSERT INTO kept VALUES ('a', 10, '2031-05-06') RETURNING n > '9', (SELECT n > 9 FROM kept k LIMIT 0) IS NULL, (SELECT n "
        "> 9), day > '2031-01-01'",
        "1|1|1|1", "CREATE @ TABLE kept (code TEXT, n INT, day DATE)"},
+      {"RETURNING borrows a type",
+       "INSERT INTO kept VALUES (1, 4) RETURNING CASE n WHEN '4' THEN 1 END, n BETWEEN '3' AND '5', n NOT BETWEEN '3' AND '5'",
+       "1|1|0", "CREATE @ TABLE kept (id INT, n INT)"},
       {"RETURNING * borrows REAL", "INSERT INTO kept VALUES (1, 9007199254740993) RETURNING *", "1.0|9007199254740993",
        "CREATE @ TABLE kept (share REAL, n INT)"},
       {"a merged column has no type", "SELECT id FROM pot FULL JOIN lid USING (id) WHERE id = '7'", "7"},
