@@ -19,8 +19,10 @@
 #include "pg/parse/layout.hpp"
 #include "pg/parse/respelling.hpp"
 #include "pg/translate/temporary_names.hpp"
+#include "pg/type/namespaces.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg::define {
 
