@@ -1,6 +1,7 @@
 #!/bin/sh
 # Three regions, 100 ms there and back between any two: what waits for another one, and how often.
 test_seconds=1200
+unset DDB_TEST_BATCHES # batches ask the oracle first
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
