@@ -1,5 +1,6 @@
 #!/bin/sh
 # Queries that do not ask the oracle (P20, P22), beside commits whose locks are resolved by later ones (P18, P19, P21).
+unset DDB_TEST_BATCHES # forced batches take other requests
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

@@ -1,5 +1,6 @@
 #!/bin/sh
 # Pipelines, messages, functions and replays read their rows together, and wrong guesses change nothing (PF1 to PF4).
+unset DDB_TEST_BATCHES # forced batches take other requests
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 . "$top/t/lib/pg.sh"
