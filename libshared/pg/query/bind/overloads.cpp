@@ -89,7 +89,7 @@ std::optional<Fit> fit_of(const Signature& signature, std::span<const Value> giv
 
 [[noreturn]] void no_such(std::string_view name, std::span<const Value> given, size_t offset) {
   const std::string left = given.size() > 1 ? words_of(given[0].type()) + " " : "";
-  if (is_operator(name))
+  if (is_operator(name) && !given.empty())
     stop("42883", fmt::format("operator does not exist: {}{} {}", left, name, words_of(given.back().type())), offset);
   std::string words;
   for (const Value& one : given) words += (words.empty() ? "" : ", ") + words_of(one.type());
