@@ -205,7 +205,11 @@ std::string RelationDefiner::truncate(const TruncateCommand& command) {
     if (!command.cascades)
       stop("0A000", "cannot truncate a table referenced in a foreign key constraint",
            "Truncate table \"" + others[0].table->name + "\" at the same time, or use TRUNCATE ... CASCADE.");
-    tables.push_back(others[0].table->name);
+    const auto whole =
+        std::ranges::find_if(others, [](const ConstraintView& one) { return !one.name.ends_with(sql::partial_key_suffix); });
+    if (whole == others.end())
+      stop("0A000", "TRUNCATE cannot cascade to single partitions", "use DELETE, or name their partitioned table too");
+    tables.push_back(whole->table->name);
   }
   await_writers(tables);
   const auto run = [&](sql::TruncatePhase phase, const std::vector<std::string>& order) {

@@ -126,6 +126,15 @@ TEST_CASE("a table is attached if it fits, with foreign keys that all partitions
   CHECK(fails_with(talk, attach, "42804"));
 }
 
+TEST_CASE("TRUNCATE CASCADE does not delete the rows of other partitions") {
+  Talk talk;
+  make_log(talk);
+  CHECK(does(talk, "CREATE TABLE p (id int PRIMARY KEY); INSERT INTO p VALUES (1)"));
+  CHECK(does(talk, "ALTER TABLE jan ADD FOREIGN KEY (id) REFERENCES p"));
+  CHECK(fails_with(talk, "TRUNCATE p CASCADE", "0A000"));
+  CHECK(rows(talk, "SELECT count(*) FROM log") == "2");
+}
+
 TEST_CASE("policies are stored, and follow their table") {
   Talk talk;
   CHECK(
