@@ -179,7 +179,7 @@ struct ReadReply {
 /// K21: a row lock on which a commit relies. Older nodes ignore it.
 struct LockProof {
   Bytes key;
-  env::LockMode mode = env::LockMode::none;
+  env::LockMode mode = env::LockMode::none;  // none: there is no lock, and the row was first read at `since` (P23)
   Timestamp since{};  // no conflicting lock may have been proven above this; zero: only the time of the commit matters
 
   bool operator==(const LockProof&) const = default;
