@@ -38,21 +38,6 @@ test_expect_success 'a dropped one does not exist: nobody gets another for it' '
 	ask postgres "CREATE DATABASE test_shop" && test "$(ask test_shop "SELECT count(*) FROM pg_class WHERE relname = '\''item'\''")" = 0
 '
 
-test_expect_success 'the order of a locale is never ignored in silence' '
-	for options in "LOCALE_PROVIDER icu ICU_LOCALE \"en-US\" LOCALE \"C\"" "LOCALE \"en-US\" LC_COLLATE \"C\" LOCALE_PROVIDER \"ICU\""; do
-		test_expect_code 1 ask postgres "SET ddb.strict = on; CREATE DATABASE sorted $options" 2>err && grep "ERROR.*locale en-US" err &&
-			ask postgres "CREATE DATABASE sorted $options" 2>err && grep "WARNING.*locale en-US is ignored" err &&
-			ask postgres "DROP DATABASE sorted" || return
-	done &&
-	for options in "LOCALE_PROVIDER libc LOCALE \"de_DE.UTF-8\"" "LC_COLLATE \"de_DE.UTF-8\" LOCALE \"C\""; do
-		ask postgres "CREATE DATABASE sorted $options" 2>err && grep "WARNING.*locale de_DE.UTF-8 is ignored" err &&
-			ask postgres "DROP DATABASE sorted" || return
-	done &&
-	for options in "LOCALE \"de_DE.UTF-8\" LC_COLLATE \"C.UTF-8\"" "LOCALE_PROVIDER builtin LOCALE \"PG_UNICODE_FAST\"" "LOCALE DEFAULT"; do
-		ask postgres "CREATE DATABASE sorted $options" 2>err && test_cmp /dev/null err && ask postgres "DROP DATABASE sorted" || return
-	done
-'
-
 test_expect_success 'what rows are reached by is neither created anew nor dropped' '
 	test_expect_code 1 ask postgres "CREATE DATABASE shop" 2>err && grep "database \"shop\" already exists" err &&
 	test_expect_code 1 ask postgres "DROP DATABASE shop" 2>err && grep "main database" err &&

@@ -60,7 +60,7 @@ fi
 if [ -n "${DDB_TEST_LINK-}" ] && package=$(node -p 'require.resolve("better-sqlite3/package.json")' 2>/dev/null); then
 	test_expect_success 'better-sqlite3' '
 		mkdir node_modules && cp -R "${package%/*}" node_modules && echo "{}" >package.json &&
-		npm_config_offline=true npm_config_nodedir=$(node -p "path.resolve(process.execPath, \"../..\")") recipe Node &&
+		npm_config_offline=true npm_config_nodedir=$(node -p "path.resolve(process.execPath, \"../..\")") recipe "Node.js: better" &&
 		test "$(node app.js app.db 2>&1)" = NODE
 	'
 else
@@ -83,6 +83,18 @@ if [ -n "${DDB_TEST_LINK-}" ] && command -v cargo >/dev/null && ls -d /usr/share
 	'
 else
 	test_skip 'rusqlite' 'set DDB_TEST_LINK, and install cargo and librust-rusqlite-dev'
+fi
+
+if [ "$(node -p process.config.variables.node_shared_sqlite 2>/dev/null)" = true ]; then
+	test_expect_success 'node:sqlite' 'cp builtin.js app.js && test "$(recipe "Node.js: node")" = BUILTIN'
+else
+	test_skip 'node:sqlite' 'install a Node.js with a shared SQLite'
+fi
+
+if [ -n "${DDB_TEST_LINK-}" ] && command -v javac >/dev/null && [ -e /usr/share/java/sqlite-jdbc.jar ]; then
+	test_expect_success 'JDBC' 'test "$(recipe Java)" = "id java"'
+else
+	test_skip 'JDBC' 'set DDB_TEST_LINK, and install default-jdk-headless and libxerial-sqlite-jdbc-java'
 fi
 
 test_done

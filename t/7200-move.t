@@ -56,16 +56,16 @@ test_expect_success 'wrong arguments, and commands out of order, get one line' '
 '
 
 test_expect_success 'check lists what would fail, and leaves nothing on either side' '
-	on "$pg" "CREATE COLLATION plain FROM \"C\"; SELECT xmlcomment(manual) FROM item WHERE id = 2" &&
+	on "$pg" "CREATE CONVERSION plain FOR \$\$LATIN1\$\$ TO \$\$UTF8\$\$ FROM iso8859_1_to_utf8; SELECT xmlcomment(manual) FROM item WHERE id = 2" &&
 	refuses 1 "failures: 4$" check "$pg" "$ddb" &&
-	grep "^fails.*public.log REPLICA IDENTITY FULL" out && grep "^fails.CREATE COLLATION" out && grep "^fails.SELECT xmlcomment" out &&
+	grep "^fails.*public.log REPLICA IDENTITY FULL" out && grep "^fails.CREATE CONVERSION" out && grep "^fails.SELECT xmlcomment" out &&
 	grep "^differs.*stock" out && is_untouched && ! on "$ddb" "SELECT datname FROM pg_database UNION SELECT rolname FROM pg_roles" | grep -E "check|clerk"
 '
 
 test_expect_success 'MV6: without a replica identity, or with a definition that fails, copy makes nothing in PostgreSQL' '
 	refuses 77 "public.log has no replica identity" copy "$pg" "$ddb" && on "$pg" "ALTER TABLE log REPLICA IDENTITY FULL" &&
-	refuses 1 "CREATE COLLATION.*ddb_move.step" copy "$pg" "$ddb" && is_untouched &&
-	on "$ddb" "DELETE FROM ddb_move.step WHERE statement ~ \$\$COLLATION\$\$" && on "$pg" "DROP COLLATION plain"
+	refuses 1 "CREATE CONVERSION.*ddb_move.step" copy "$pg" "$ddb" && is_untouched &&
+	on "$ddb" "DELETE FROM ddb_move.step WHERE statement ~ \$\$CONVERSION\$\$" && on "$pg" "DROP CONVERSION plain"
 '
 
 test_expect_success 'copy is killed when all tables but one are complete' '
@@ -79,7 +79,7 @@ test_expect_success 'MV2: it goes on from a later snapshot, after half a table a
 	on "$ddb" "INSERT INTO sale VALUES (-1, 1, 1)" &&
 	on "$ddb" "$(on "$ddb" "UPDATE ddb_move.step SET begun = true WHERE statement ~ \$\$UNIQUE\$\$ RETURNING statement")" &&
 	on "$ddb" "INSERT INTO ddb_move.step VALUES (0, 1, true, \$\$ALTER TABLE public.item ADD PRIMARY KEY (id)\$\$)" &&
-	on "$pg" "CALL trade()" && refuses 0 "left out.*DateStyle" copy --slot-warning 0 "$pg" "$ddb" && grep "the slot keeps" err &&
+	on "$pg" "CALL trade()" && refuses 0 "left out.*timezone_abbreviations" copy --slot-warning 0 "$pg" "$ddb" && grep "the slot keeps" err &&
 	test "$(cut -f 1 out | xargs)" = "table public.sale" && ddb-move verify "$pg" "$ddb" &&
 	! on "$ddb" "INSERT INTO sale VALUES (-1, -1, 1)"
 '

@@ -73,7 +73,7 @@ class SqlLines final : public Lines {
     if (!change.after) return erase(table, *change.before);
     std::string first = is_named_by_key(table, *change.after) && table.has_rowid() ? erase(table, *change.after) : "";
     // To the copy, an equal key with another text is another key.
-    if (change.before && std::ranges::count(table.primary_key, sql::Collation::of_type, &sql::KeyColumn::collation) > 0)
+    if (change.before && std::ranges::count(table.primary_key, sql::Collation::of_type, &sql::KeyColumn::equality) > 0)
       first += erase(table, *change.before);
     return first + insert("INSERT OR REPLACE", table, *change.after);
   }

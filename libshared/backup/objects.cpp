@@ -11,6 +11,7 @@
 #include "sql/parse/head.hpp"
 #include "sql/parse/possible_names.hpp"
 #include "sql/schema/shadow_catalog.hpp"
+#include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/row_security.hpp"
@@ -67,6 +68,7 @@ class Closure {
     for (const sql::Column& column : table.columns) {
       const sql::ParsedStatement type = sql::parse_statement(column.type);  // a user's type follows a word for its kind
       need(type.is_identifier(1) ? type.name(1) : column.type);
+      need_collations_in(column.type);
       const std::string drawn = sql::drawn_by(column);
       if (const auto found = drawn.empty() ? std::nullopt : sql::find_sequence(saved_, drawn)) need(*found->table);
     }
@@ -95,7 +97,7 @@ class Closure {
   void add_parts_of(const std::string& name) {
     for (const sql::Trigger* trigger : saved_.triggers_of(name)) add(*trigger);
     for (const auto& [view, partition] : sql::objects_of<sql::PartitionDescriptor>(saved_))
-      if (sql::same_name(partition.parent, name)) need(view);
+      if (sql::same_name(partition.root, name)) need(view);
     need(name + std::string{sql::materialized_query_suffix});
   }
 
@@ -136,9 +138,11 @@ class Closure {
   void add_uses(const sql::RangeTypeDescriptor&) {}
   void add_uses(const sql::NamespaceDescriptor&) {}
   void add_uses(const sql::ExtensionDescriptor&) {}
+  void add_uses(const sql::CollationDescriptor&) {}
 
   void add_uses(const sql::ExpressionUses& uses) {
     for (const std::string& routine : uses.routines) need(routine);
+    for (const std::string& order : uses.collations) need_collations_in(order);
     for (const std::string& source : uses.sources) add_source(source);  // for casts, and functions that were inlined
   }
 
@@ -150,6 +154,9 @@ class Closure {
       return names.contains({is_on_path ? "" : sql::to_lower(identity.schema), sql::to_lower(identity.name)}) ||
              names.contains({"", sql::to_lower(object.name)});
     };
+    for (const sql::PossibleName& one : saved_.collations.empty() ? std::set<sql::PossibleName>{} : names)
+      if (one.name != "default")
+        need(sql::plain_stored_name({one.qualifier.empty() ? "public" : one.qualifier, one.name}).append(sql::collation_suffix));
     for (const sql::PossibleName& one : names)
       if (!one.qualifier.empty()) need_namespace_of({.schema = one.qualifier});
     for (const sql::ObjectMap* const objects : {&saved_.views, &saved_.types, &saved_.routines})
@@ -157,6 +164,14 @@ class Closure {
         if (is_named(object)) need(object);
     for (const auto& [id, table] : saved_.tables)
       if (sql::Sequence::of(table) && is_named(table)) need(table);
+  }
+
+  /// `text`: a type or an order. The locale belongs to the database, and stays with it.
+  void need_collations_in(std::string_view text) {
+    for (const auto& [id, object] : saved_.collations)
+      if (object.name != sql::default_collation_name &&
+          sql::to_lower(text).contains(sql::to_lower(sql::object_as<sql::CollationDescriptor>(object)->order)))
+        need(object);
   }
 
   void need_namespace_of(const sql::ObjectIdentity& object) {

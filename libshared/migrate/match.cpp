@@ -163,6 +163,7 @@ class TableMatcher {
         index.moved = old->moved;
         index.readable = old->readable;
         index.oldest_sqlite = old->oldest_sqlite;
+        index.collation_version = old->collation_version;
         index.knows_generated = old->knows_generated;
       }
     }

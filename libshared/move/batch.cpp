@@ -12,15 +12,11 @@
 
 namespace ddb::move {
 
-namespace {
-
 size_t memory_of(const Row& row) {
   size_t bytes = 100;  // a node of the map
   for (const Value& value : row) bytes += sizeof value + (value ? value->size() : 0);
   return bytes;
 }
-
-}  // namespace
 
 void Batch::add(Change change) {
   DDB_ASSERT(change.unchanged.empty());
@@ -53,7 +49,7 @@ std::vector<Statement> Batch::take() {
     else delete_by_value(*table, entries, out);
     Statement insert{table, fmt::format("COPY {} ({}) FROM STDIN", table->name, table->column_list())};
     for (const auto& [identity, entry] : entries) {
-      for (uint64_t i = 0; i < entry.inserted; ++i) insert.input += copy_line(entry.row);
+      for (uint64_t i = 0; i < entry.inserted; ++i) insert.input.push_back(entry.row);
       insert.rows += entry.inserted;
     }
     if (insert.rows > 0) out.push_back(std::move(insert));

@@ -10,8 +10,8 @@ namespace ddb::move {
 struct Statement {
   const Table* table = nullptr;
   std::string sql{};
-  std::string input{};  // of a COPY; empty for other statements
-  uint64_t rows = 0;    // that it must change
+  std::vector<Row> input{};  // of a COPY; empty for other statements
+  uint64_t rows = 0;         // that it must change
 };
 
 /// Collects changes until it is full. No I/O.
@@ -50,6 +50,8 @@ class Batch {
   size_t bytes_ = 0;
 };
 
+/// The bytes that a row takes in a map, roughly.
+size_t memory_of(const Row& row);
 /// The condition for the rows with this identity, as SQL.
 std::string condition(const Table& table, const Row& identity);
 

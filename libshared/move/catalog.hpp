@@ -1,4 +1,5 @@
 // What PostgreSQL's catalogs say of the database that moves. Each function takes a connection with an empty search_path, and only reads.
+// Excluded relations are left out, unless a function is about them.
 #pragma once
 
 #include <map>
@@ -18,24 +19,28 @@ struct Finding {
   std::string remedy;
 };
 
-/// The largest first.
-std::vector<Table> read_tables(Connection& postgres);
+/// The tables whose rows move, the largest first.
+std::vector<Table> read_tables(Connection& postgres, const Selection& selection);
 /// Their names as SQL.
-std::vector<std::string> read_sequences(Connection& postgres);
-/// The feed names of sequences and materialized views, which ddb stores as tables.
-std::vector<std::string> read_derived_tables(Connection& postgres);
-Fingerprint read_fingerprint(Connection& postgres);
+std::vector<std::string> read_sequences(Connection& postgres, const Selection& selection);
+/// The feed names of sequences and materialized views, which ddb stores as tables, and of tables whose rows do not move.
+std::vector<std::string> read_unmoved_tables(Connection& postgres, const Selection& selection);
+Fingerprint read_fingerprint(Connection& postgres, const Selection& selection);
 
 /// What prevents a move, or will be different after it, whatever ddb makes of the schema.
-std::vector<Finding> read_findings(Connection& postgres);
-/// Those of them that prevent only the way back. They are notes.
-std::vector<Finding> read_way_back_findings(Connection& postgres);
+std::vector<Finding> read_findings(Connection& postgres, const Selection& selection);
+/// What prevents only the way back, as notes. Call it outside a transaction.
+std::vector<Finding> read_way_back_findings(Connection& postgres, const Selection& selection);
 /// Throws refused for the first finding of this level.
 void expect_none(const std::vector<Finding>& findings, std::string_view level);
 /// The names, as SQL, of those that have rows.
-std::vector<std::string> read_materialized_views(Connection& postgres);
+std::vector<std::string> read_materialized_views(Connection& postgres, const Selection& selection);
 
-/// Statements for the roles that `ddb` lacks, and for the owner and the settings of its database.
-std::vector<Step> read_roles_and_settings(Connection& postgres, Connection& ddb);
+/// The names, as SQL, of the tables whose changes PostgreSQL cannot send.
+std::vector<std::string> read_unfollowable(Connection& postgres, const Selection& selection);
+/// The names, as SQL, of the excluded relations with their partitions and sequences.
+std::vector<std::string> read_excluded(Connection& postgres, const Selection& selection);
+/// The tables that finish copies, with their partitions.
+RelationNames read_late_relations(Connection& postgres, const Selection& selection);
 
 }  // namespace ddb::move

@@ -1,28 +1,24 @@
-// ddb-move check: tries the schema and the application's statements in a scratch database.
+// ddb-move check: tries the schema, sample rows and the application's statements in a scratch database.
 #include <fmt/format.h>
 
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
 #include <fstream>
 
+#include "move/locale.hpp"
 #include "move/move.hpp"
+#include "move/roles.hpp"
+#include "move/samples.hpp"
+#include "move/selection.hpp"
+#include "move/settings.hpp"
+#include "move/slot.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/type/types.hpp"
 
 namespace ddb::move {
 
 namespace {
-
-/// Why the server has refused `action`; nullopt: it has not. Transient failures are thrown.
-std::optional<Error> refusal_of(const std::function<void()>& action) {
-  try {
-    action();
-    return std::nullopt;
-  } catch (const Failure& failure) {
-    if (failure.is_transient()) throw;
-    return failure.error;
-  }
-}
 
 Finding failing(std::string_view sql, const Error& error, const char* remedy) {
   return {"fails", headline(sql), error.message, error.hint.empty() ? remedy : error.hint};
@@ -61,13 +57,49 @@ std::vector<std::string> recorded_statements(Connection& postgres, std::vector<F
   return statements;
 }
 
-void try_schema(Connection scratch, const std::vector<Step>& steps, std::vector<Finding>& findings) {
-  prepare_for_steps(scratch);
+void try_steps(Connection& scratch, std::span<const Step> steps, std::vector<Finding>& findings) {
   for (const Step& step : steps) {
     const auto error = refusal_of([&] { scratch.run(step.sql); });
-    // Roles belong to the whole cluster, so only copy creates them.
-    if (!error || (step.names_roles && error->detail == "42704")) continue;
+    // Roles belong to the whole cluster, so only copy creates them. A sample lacks the parents of its rows.
+    if (!error || (step.names_roles && error->detail == "42704") || error->detail == "23503") continue;
     findings.push_back(failing(step.sql, *error, "change or drop it in PostgreSQL; ddb-pg-schema(7) lists what works"));
+  }
+}
+
+/// In the order of copy, and then as the application would write.
+void try_database(Move& move, Connection scratch, std::span<const Step> steps, std::vector<Finding>& findings) {
+  give_locale(move.job.keep_locale ? move.ddb : move.postgres, scratch, findings);
+  try_settings(read_settings(move.job, findings), scratch, findings);
+  prepare_for_steps(scratch);
+  const auto before_rows = static_cast<size_t>(std::ranges::count(steps, Stage::tables, &Step::stage));
+  try_steps(scratch, steps.first(before_rows), findings);
+  std::vector<Table> tables = read_tables(move.postgres, move.selection);
+  std::erase_if(tables, [&](const Table& table) {
+    return table.columns.empty() ||
+           scratch.value(fmt::format("SELECT pg_catalog.to_regclass({})", quote_text(table.name))).empty();
+  });
+  scratch.run("SET session_replication_role = replica");
+  for (const Table& table : tables) try_sample(table, move.job.sample_rows, move.postgres, scratch, findings);
+  scratch.run("RESET session_replication_role");
+  try_steps(scratch, steps.subspan(before_rows), findings);
+  // A trigger may rely on the search_path of any role.
+  scratch.run("SET ddb.strict = on; SET search_path = " + move.postgres.value(R"(
+    SELECT string_agg(quote_ident(nspname), ', ' ORDER BY nspname <> 'public', nspname = 'information_schema', nspname)
+    FROM pg_namespace WHERE nspname !~ '^pg_')"));
+  for (const Table& table : tables) try_writes(table, move.postgres, scratch, findings);
+}
+
+void try_feed(const Job& job, const std::string& database, std::vector<Finding>& findings) {
+  const char* const remedy = "give the cluster's --oracle and --certs";
+  if (job.cluster.empty() && std::getenv("DDB_ORACLE") == nullptr)
+    return findings.push_back({"note", "the way back", "needs ddb's changes, which were not tried", remedy});
+  Connection scratch{job.ddb, "dbname", database.c_str()};
+  const State state{new_name(), Phase::back};
+  create_state(scratch, state);
+  try {
+    const Feed feed{job.cluster, database, state.name};
+  } catch (const Failure& failure) {
+    findings.push_back({"note", "the way back", "cannot read ddb's changes: " + failure.error.message, remedy});
   }
 }
 
@@ -98,12 +130,16 @@ void check(const Job& job, cli::Output& out) {
   if (job.from_ddb) stop(Code::usage, "FROM is ddb", "name PostgreSQL first");
   std::vector<std::string> statements;
   if (!job.statements.empty()) statements = statements_of_file(job.statements);
-  const std::vector<Step> steps = dump_schema(job);
+  std::vector<Step> steps;
   std::vector<Finding> findings;
   retry(job.timeout, job.note, [&] {
     Connection postgres{job.postgres};
     Move move{job, postgres};
-    findings = read_findings(move.postgres);
+    move.selection = select_tables(job, postgres);  // not that of a move which has begun
+    steps = dump_schema(move);
+    findings = read_findings(postgres, move.selection);
+    std::ranges::move(read_way_back_findings(postgres, move.selection), std::back_inserter(findings));
+    role_steps(postgres, move.ddb, findings);
     try {
       const Connection stream{job.postgres, "replication", "database"};
     } catch (const Failure& failure) {
@@ -113,7 +149,9 @@ void check(const Job& job, cli::Output& out) {
     const std::string scratch = scratch_database(move.postgres);
     move.ddb.run("DROP DATABASE IF EXISTS " + scratch);
     move.ddb.run("CREATE DATABASE " + scratch);
-    try_schema(Connection{job.ddb, "dbname", scratch.c_str()}, steps, findings);
+    move.ddb.run("REVOKE CONNECT ON DATABASE " + scratch + " FROM PUBLIC");  // it gets real rows
+    try_database(move, Connection{job.ddb, "dbname", scratch.c_str()}, steps, findings);
+    try_feed(job, scratch, findings);
     try_statements(Connection{job.postgres}, Connection{job.ddb, "dbname", scratch.c_str()}, statements, findings);
     // The gateway may not have noticed yet that those sessions have ended.
     retry(job.timeout, [](std::string_view) {}, [&] { Connection{job.ddb}.run("DROP DATABASE IF EXISTS " + scratch); });

@@ -21,6 +21,10 @@ struct Job {
   std::string statements{};            // a file
   std::string back{};                  // a file
   std::vector<std::string> cluster{};  // options of ddb-changes
+  std::vector<std::string> at_finish{}, excluded_rows{}, excluded{};
+  bool rest_at_finish = false;
+  bool keep_locale = false;
+  uint32_t sample_rows = 1000;
   uint32_t jobs = 4;
   uint32_t rows_max = 20;
   uint64_t slot_warning_mb = 1024;

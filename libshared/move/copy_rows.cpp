@@ -6,7 +6,6 @@
 #include <mutex>
 
 #include "cli/progress.hpp"
-#include "move/slot.hpp"
 #include "move/stamps.hpp"
 
 namespace ddb::move {
@@ -101,8 +100,8 @@ class TableLoad {
 /// Hands out tables to a thread for each reader. The first failure ends them all.
 class ParallelCopy {
  public:
-  ParallelCopy(const Job& job, std::span<const Table> tables, CopySource source, cli::Output& out)
-      : job_{job}, tables_{tables}, source_{std::move(source)}, out_{out} {}
+  ParallelCopy(const Job& job, std::span<const Table> tables, CopySource source, const TableCopied& tell)
+      : job_{job}, tables_{tables}, source_{std::move(source)}, tell_{tell} {}
 
   void run(std::span<Connection> readers) {
     std::vector<std::jthread> threads;
@@ -143,8 +142,7 @@ class ParallelCopy {
     const std::scoped_lock lock{mutex_};
     ++complete_;
     progress_.clear();
-    out_.row(table.name, rows);
-    out_.flush();
+    tell_(table, rows);
   }
 
   const Job& job_;
@@ -156,24 +154,24 @@ class ParallelCopy {
   std::optional<Error> failure_;  // set by the thread that has set failed_
 
   std::mutex mutex_;  // for all below
-  cli::Output& out_;
+  const TableCopied& tell_;
   cli::Progress progress_{"ddb-move", "rows"};
   size_t complete_ = 0;
 };
 
 }  // namespace
 
-void copy_rows(Move& move, cli::Output& out) {
-  std::vector<Table> tables = move.tables;
-  for (const auto& row : move.ddb.query("SELECT name FROM ddb_move.copied WHERE complete"))
-    std::erase_if(tables, [&](const Table& table) { return table.name == row[0]; });
-  if (tables.empty()) return;
-  add_stamp_column(move.ddb);
+std::vector<Connection> open_readers(const Job& job, std::span<const Table> tables) {
   std::vector<Connection> readers;
-  while (readers.size() < std::min<size_t>(move.job.jobs, tables.size())) readers.emplace_back(move.job.postgres);
-  const Position snapshot = begin_snapshot(move.job.postgres, readers, tables);
-  expect_same_schema(stored_fingerprint(move.ddb), read_fingerprint(move.postgres), true);
-  ParallelCopy{move.job, tables, {move.state, snapshot, read_stamps(readers.front(), move.state.name)}, out}.run(readers);
+  while (readers.size() < std::min<size_t>(job.jobs, tables.size())) readers.emplace_back(job.postgres);
+  return readers;
+}
+
+void copy_rows(Move& move, std::span<const Table> tables, std::span<Connection> readers, Position snapshot,
+               const TableCopied& tell) {
+  add_stamp_column(move.ddb);
+  expect_same_schema(stored_fingerprint(move.ddb), move.fingerprint(), true);
+  ParallelCopy{move.job, tables, {move.state, snapshot, read_stamps(readers.front(), move.state.name)}, tell}.run(readers);
 }
 
 }  // namespace ddb::move

@@ -5,8 +5,13 @@
 
 namespace ddb::move {
 
-/// Copies the tables that ddb_move.copied does not call complete, each from its start, and prints a row for each.
-/// The slot must exist. Throws a Failure.
-void copy_rows(Move& move, cli::Output& out);
+/// Hears that a table is complete, from one thread at a time.
+using TableCopied = std::function<void(const Table& table, uint64_t rows)>;
+
+/// As many connections to PostgreSQL as the job may use for these tables.
+std::vector<Connection> open_readers(const Job& job, std::span<const Table> tables);
+/// Replaces the rows of `tables` in ddb. The readers are in transactions with one snapshot, at that position. Throws a Failure.
+void copy_rows(Move& move, std::span<const Table> tables, std::span<Connection> readers, Position snapshot,
+               const TableCopied& tell);
 
 }  // namespace ddb::move

@@ -51,6 +51,8 @@ class EventSource {
   virtual Event next() = 0;
   /// Lets the source forget the transactions below `position`.
   virtual void acknowledge(Position position) = 0;
+  /// True if nothing comes until all that has come is acknowledged. A new source first delivers all that was committed before it.
+  virtual bool is_stalled() const { return false; }
 };
 
 }  // namespace ddb::move

@@ -12,6 +12,16 @@ void stop(Code code, std::string message, std::string hint, std::string sqlstate
   throw Failure{{code, std::move(message), std::move(hint), std::move(sqlstate)}};
 }
 
+std::optional<Error> refusal_of(const std::function<void()>& action) {
+  try {
+    action();
+    return std::nullopt;
+  } catch (const Failure& failure) {
+    if (failure.is_transient()) throw;
+    return failure.error;
+  }
+}
+
 void retry(Clock::duration timeout, const Note& note, const std::function<void()>& attempt) {
   std::optional<Clock::time_point> failing_since;
   std::string told;

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -33,6 +34,9 @@ T must(Result<T> result) {
   if (!result) throw Failure{std::move(result.error())};
   if constexpr (!std::is_void_v<T>) return *std::move(result);
 }
+
+/// Why a server has refused `action`; nullopt: it has not. Transient failures are thrown.
+std::optional<Error> refusal_of(const std::function<void()>& action);
 
 /// Repeats `attempt` after transient failures. When these have gone on for `timeout`, throws the last one.
 void retry(Clock::duration timeout, const Note& note, const std::function<void()>& attempt);

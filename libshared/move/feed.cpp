@@ -63,6 +63,8 @@ class FeedStream final : public EventSource {
     batch_end_.reset();
   }
 
+  bool is_stalled() const override { return batch_end_.has_value(); }
+
  private:
   bool read() {
     auto text = child_.read_line(wait_max);

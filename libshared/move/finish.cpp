@@ -1,5 +1,6 @@
 // ddb-move finish and clean: the two ends of a move.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -7,9 +8,11 @@
 #include <filesystem>
 #include <set>
 
+#include "move/copy_rows.hpp"
 #include "move/follower.hpp"
 #include "move/slot.hpp"
 #include "move/stamps.hpp"
+#include "move/stored_steps.hpp"
 #include "move/turn.hpp"
 
 namespace ddb::move {
@@ -19,7 +22,7 @@ namespace {
 /// Sequences are in no stream, and the largest value of a column may be below one that was handed out.
 void copy_sequences(Move& move) {
   if (!move.flows_back()) begin_fenced(move.ddb, move.state);
-  for (const std::string& name : read_sequences(move.postgres)) {
+  for (const std::string& name : read_sequences(move.postgres, move.selection)) {
     const auto state = move.source().query("SELECT last_value, is_called FROM " + name).at(0);
     move.target().run(fmt::format("SELECT pg_catalog.setval({}, {}, {})", quote_text(name), state[0], state[1] == "t"));
   }
@@ -32,30 +35,59 @@ bool has_open_writer(Move& move) {
     SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND application_name <> 'ddb-move'
       AND (pid IN (SELECT pid FROM ddb_row_locks) OR xact_start < now() - interval '{} microseconds'))";
   if (move.flows_back()) return move.ddb.run(fmt::format(in_ddb, move.job.quiet.count())) > 0;
-  return move.postgres.run(R"(
-    SELECT FROM pg_locks JOIN pg_database d ON d.oid = database JOIN pg_class c ON c.oid = relation
-    WHERE datname = current_database() AND relkind = 'r' AND relpersistence = 'p' AND relnamespace <> 'pg_catalog'::regnamespace
-      AND mode IN ('RowExclusiveLock', 'AccessExclusiveLock'))") > 0;
+  std::vector<uint32_t> leaves;
+  for (const auto* const tables : {&move.tables, &move.late_tables})
+    for (const Table& table : *tables)
+      for (const Leaf& leaf : table.leaves) leaves.push_back(leaf.oid);
+  return move.postgres.run(fmt::format(R"(
+    SELECT FROM pg_locks JOIN pg_database d ON d.oid = database
+    WHERE datname = current_database() AND relation = ANY ('{{{}}}') AND mode IN ('RowExclusiveLock', 'AccessExclusiveLock'))",
+                                       fmt::join(leaves, ","))) > 0;
+}
+
+/// MV9: checksums that change whenever a row of a table is written or deleted.
+std::vector<std::string> row_versions(Connection& postgres, std::span<const Table> tables) {
+  std::vector<std::string> sums;
+  for (const Table& table : tables)
+    sums.push_back(postgres.value("SELECT sum(pg_catalog.hashtextextended(concat(tableoid, ctid, xmin), 0)) FROM " + table.name));
+  return sums;
+}
+
+/// Returns the row_versions() of what it has copied. A slot's snapshot would wait for the transactions of all databases.
+std::vector<std::string> copy_late_tables(Move& move, Position now) {
+  if (move.late_tables.empty()) return {};
+  std::vector<Connection> readers = open_readers(move.job, move.late_tables);
+  for (Connection& reader : readers) reader.run("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
+  const std::string snapshot = readers.front().value("SELECT pg_catalog.pg_export_snapshot()");
+  // The first reader locks all tables, so another one would wait for ever behind a TRUNCATE.
+  for (Connection& reader : std::span{readers}.subspan(1))
+    reader.run("SET lock_timeout = '5s'; SET TRANSACTION SNAPSHOT " + quote_text(snapshot));
+  std::vector<std::string> versions = row_versions(readers.front(), move.late_tables);
+  copy_rows(move, move.late_tables, readers, now, [&](const Table& table, uint64_t rows) {
+    move.job.note(fmt::format("copied {} rows of table {}", rows, table.name));
+  });
+  return versions;
 }
 
 /// Applies the last changes. Throws if the source is still written, since what came later would be lost.
 void drain(Move& move) {
   const Position last = move.mark();
   const auto quiet_until = Clock::now() + move.job.quiet;
+  const std::vector<std::string> copied = copy_late_tables(move, last);
   Follower follower{move};
   follower.run_until(last);
   const uint64_t applied = follower.transactions();
   expect_no_unseen_change(move, follower);
   copy_sequences(move);
   std::this_thread::sleep_until(quiet_until);
-  const bool writing = has_open_writer(move);
+  const bool writing = has_open_writer(move) || row_versions(move.postgres, move.late_tables) != copied;
   follower.run_until(move.mark());
   if (writing || follower.transactions() > applied)
     stop(Code::busy, fmt::format("the application still writes to {}", move.flows_back() ? "ddb" : "PostgreSQL"),
          "stop its writers, end their transactions, and finish again");
   follower.check_schema();
   if (!move.flows_back() && !altered_tables(move).empty()) stop(Code::try_again, "a table was altered while the move ended");
-  for (const std::string& view : read_materialized_views(move.postgres))
+  for (const std::string& view : read_materialized_views(move.postgres, move.selection))
     move.job.note("materialized views are not followed: run REFRESH MATERIALIZED VIEW " + view);
 }
 
@@ -65,8 +97,7 @@ std::string check_way_back(Move& move) {
   if (::access(cursor.c_str(), F_OK) == 0) stop(Code::cannot_create, move.job.back + " exists", "name a new file for the cursor");
   if (::access((cursor.parent_path() / "").c_str(), W_OK) != 0)
     stop(Code::cannot_create, fmt::format("cannot create {}: {}", move.job.back, std::strerror(errno)));
-  expect_none(read_way_back_findings(move.postgres), "note");
-  move.postgres.run("SET session_replication_role = replica; RESET session_replication_role");
+  expect_none(read_way_back_findings(move.postgres, move.selection), "note");
   try {
     move.feed();
   } catch (const Failure& failure) {  // no retry, since the writers are waiting
@@ -104,8 +135,10 @@ void finish_in_ddb(Move& move) {
     drain(move);
     if (back) open_way_back(move, cursor);
     move.enter(back ? Phase::back : Phase::finished);
+    move.load_tables();
   }
   drop_slots(move.postgres, move.state.name);
+  run_steps(move, Stage::finish);
   if (back) Follower{move}.run_until(move.mark());  // creates the cursor, from which on ddb keeps its changes
 }
 

@@ -14,7 +14,7 @@ using namespace std::chrono_literals;
 namespace {
 
 void accept_schema(Move& move) {
-  const Fingerprint now = read_fingerprint(move.postgres);
+  const Fingerprint now = move.fingerprint();
   expect_same_schema(stored_fingerprint(move.ddb), now, true);
   begin_fenced(move.ddb, move.state);
   write_fingerprint(move.ddb, now);

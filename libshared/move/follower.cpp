@@ -11,6 +11,16 @@ namespace ddb::move {
 
 using namespace std::chrono_literals;
 
+namespace {
+
+/// The error is about the row itself: a value, a size, NOT NULL or a CHECK. A duplicate key is not, since it shows that the sides differ.
+bool refuses_value(const Error& error) {
+  const std::string_view sqlstate = error.detail, its_class = sqlstate.substr(0, 2);
+  return its_class == "22" || its_class == "54" || its_class == "0A" || sqlstate == "23502" || sqlstate == "23514";
+}
+
+}  // namespace
+
 Follower::Follower(Move& move)
     : move_{move},
       target_{move.flows_back() ? move.job.postgres : move.job.ddb},
@@ -24,8 +34,8 @@ Follower::Follower(Move& move)
   check_schema();
   target_.run("SET session_replication_role = replica");
   if (move.flows_back()) {
-    std::vector<std::string> ignored = read_derived_tables(move.postgres);
-    ignored.insert(ignored.end(), {"ddb_move.state", "ddb_move.definition"});
+    std::vector<std::string> ignored = read_unmoved_tables(move.postgres, move.selection);
+    ignored.insert(ignored.end(), {"ddb_move.state", "ddb_move.step", "ddb_move.definition"});
     source_ = move.feed().stream(move.state.cursor, state_.position, {move.tables, ignored});
   } else {
     for (const auto& row : target_.query("SELECT name, position FROM ddb_move.copied")) copied_at_[row[0]] = to_number(row[1]);
@@ -41,13 +51,13 @@ void Follower::step(Position end) {
   const auto due = Clock::now() + 100ms;
   while (current_counts_ || (reached_ < end && !flushed_ && Clock::now() < due)) take(next_event());
   // A position without changes is stored too, or the slot would keep the WAL of other databases.
-  if (oldest_ || (reached_ > position() && (reached_ >= end || Clock::now() >= committed_ + 1s))) commit();
+  if (oldest_ || (reached_ > position() && (reached_ >= end || Clock::now() >= committed_ + 1s))) commit(end);
 }
 
 /// Other definitions can only be accepted once the copy is complete.
 void Follower::check_schema() {
   withdraw_unidentified(move_.postgres, state_.name);
-  expect_same_schema(schema_, read_fingerprint(move_.postgres), state_.phase == Phase::copying);
+  expect_same_schema(schema_, move_.fingerprint(), state_.phase == Phase::copying);
 }
 
 Event Follower::next_event() {
@@ -67,6 +77,7 @@ void Follower::take(Event event) {
                         },
                         [&](Change& change) {
                           if (!wants(*change.table)) return;
+                          refused_.absorb(change);
                           if (!change.unchanged.empty()) complete(change);
                           batch_.add(std::move(change));
                           if (batch_.full()) flush();
@@ -75,6 +86,7 @@ void Follower::take(Event event) {
                           for (const auto& [table, name] : truncate.relations) {
                             if (!wants(*table)) continue;
                             flush();
+                            if (name == table->name) refused_.clear(*table);
                             target_.run("DELETE FROM " + name);  // TRUNCATE minds foreign keys even in a replica
                           }
                         },
@@ -116,20 +128,56 @@ void Follower::flush() {
   begin();
   flushed_ = true;
   for (const Statement& statement : batch_.take()) {
-    uint64_t rows = 0;
-    try {
-      rows = statement.input.empty() ? target_.run(statement.sql) : target_.copy_in(statement.sql, statement.input);
-    } catch (const Failure& failure) {
-      if (failure.is_transient()) throw;
-      diverged(*statement.table, failure.error.message);
+    if (!statement.input.empty()) {
+      insert(statement, statement.input);
+      continue;
     }
+    uint64_t rows = 0;
+    if (const auto error = refusal_of([&] { rows = target_.run(statement.sql); })) diverged(*statement.table, error->message);
     if (rows != statement.rows)
       diverged(*statement.table, fmt::format("found {} of {} rows for {}", rows, statement.rows, shortened(statement.sql)));
   }
 }
 
-void Follower::commit() {
+/// Finds refused rows by halving.
+void Follower::insert(const Statement& statement, std::span<const Row> rows) {
+  std::string lines;
+  for (const Row& row : rows) lines += copy_line(row);
+  target_.run("SAVEPOINT inserts");
+  uint64_t stored = 0;
+  const auto error = refusal_of([&] { stored = target_.copy_in(statement.sql, lines); });
+  if (error && !refuses_value(*error)) diverged(*statement.table, error->message);
+  target_.run(error ? "ROLLBACK TO inserts; RELEASE inserts" : "RELEASE inserts");
+  if (!error) {
+    if (stored != rows.size()) diverged(*statement.table, fmt::format("stored {} of {} rows", stored, rows.size()));
+  } else if (rows.size() > 1) {
+    insert(statement, rows.first(rows.size() / 2));
+    insert(statement, rows.subspan(rows.size() / 2));
+  } else {
+    refused_.add(*statement.table, rows.front(), error->message);
+    if (refused_.full()) diverged(*statement.table, "too many rows are refused, such as " + refused_.describe());
+  }
+}
+
+/// MV10: adds later transactions, at most those up to now, until the source no longer has a refused row.
+void Follower::outlast_refused_rows() {
+  const Position now = move_.mark();
+  while (!refused_.empty()) {
+    if (reached_ >= now || source_->is_stalled()) {
+      check_schema();
+      stop(Code::failed, "cannot store " + refused_.describe(),
+           fmt::format("change or delete it in {}, and run this again", move_.flows_back() ? "ddb" : "PostgreSQL"));
+    }
+    do take(next_event());
+    while (current_counts_);
+    if (refused_.empty()) flush();
+  }
+}
+
+void Follower::commit(Position end) {
   flush();
+  const bool extends = !refused_.empty();
+  if (extends) outlast_refused_rows();
   state_.position = reached_;
   write_position(target_, state_);
   target_.run("COMMIT");
@@ -138,6 +186,7 @@ void Follower::commit() {
   committed_ = Clock::now();
   const auto now = std::chrono::floor<std::chrono::microseconds>(std::chrono::system_clock::now().time_since_epoch());
   lag_ = std::max(now - std::exchange(oldest_, std::nullopt).value_or(now), lag_);
+  if (extends && reached_ > end) stop(Code::try_again, "later changes have replaced a row that could not be stored");
 }
 
 void Follower::diverged(const Table& table, const std::string& how) {

@@ -5,6 +5,7 @@
 
 #include "move/batch.hpp"
 #include "move/move.hpp"
+#include "move/refused_rows.hpp"
 
 namespace ddb::move {
 
@@ -14,7 +15,7 @@ class Follower {
   /// Follows in the direction of the move's phase. `move` must outlive it.
   explicit Follower(Move& move);
 
-  /// Returns when the target has committed exactly the transactions below `end`.
+  /// Returns when the target has committed exactly the transactions below `end`. Throws try_again if it had to go further (MV10).
   void run_until(Position end);
   /// Applies what comes in a tenth of a second or fills a batch, and the rest of the last transaction.
   void step(Position end = std::numeric_limits<Position>::max());
@@ -35,7 +36,9 @@ class Follower {
   void complete(Change& change);
   void begin();
   void flush();
-  void commit();
+  void insert(const Statement& statement, std::span<const Row> rows);
+  void outlast_refused_rows();
+  void commit(Position end);
   [[noreturn]] void diverged(const Table& table, const std::string& how);
 
   Move& move_;
@@ -45,6 +48,7 @@ class Follower {
   std::map<std::string, Position> copied_at_;  // by table (MV2)
   std::unique_ptr<EventSource> source_;
   Batch batch_;
+  RefusedRows refused_;
 
   Position reached_;                                 // all transactions below are in the batch or in the target
   Begin current_;                                    // the source's latest transaction

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "move/child.hpp"
+#include "move/selection.hpp"
 
 namespace ddb::move {
 
@@ -23,10 +24,20 @@ void find_sides(Job& job, const std::string& from, const std::string& to) {
 Move::Move(const Job& the_job, Connection& the_postgres)
     : job{the_job}, postgres{the_postgres}, ddb{job.ddb}, state{read_state(ddb)} {
   postgres.run("SET search_path = ''; SET jit = off");
-  tables = read_tables(postgres);
+  selection = state.phase == Phase::none ? select_tables(job, postgres) : stored_selection(ddb);
+  load_tables();
 }
 
 Move::Move(const Job& the_job, Turn& turn, Fence& fence) : Move{the_job, turn.connection()} { fence.admit(state); }
+
+void Move::load_tables() {
+  tables.clear();
+  late_tables.clear();
+  for (Table& table : read_tables(postgres, selection)) {
+    const bool is_late = table.handling == Handling::at_finish && state.phase <= Phase::following;
+    (is_late ? late_tables : tables).push_back(std::move(table));
+  }
+}
 
 void Move::expect_phase(std::initializer_list<Phase> phases) const {
   if (std::ranges::count(phases, state.phase) > 0) return;
@@ -66,14 +77,20 @@ std::string scratch_database(Connection& postgres) {
   return "ddb_move_check_" + postgres.value("SELECT oid FROM pg_database WHERE datname = current_database()");
 }
 
-std::vector<Step> dump_schema(const Job& job) {
+std::vector<Step> dump_schema(Move& move) {
+  std::vector<std::string> command{move.job.pg_dump,    "--encoding=UTF8",    "--exclude-schema=ddb_move",
+                                   "--no-publications", "--no-subscriptions", "--no-tablespaces",
+                                   "--no-password",     "--dbname",           with_tcp_timeouts(move.job.postgres)};
+  for (const std::string& name : read_excluded(move.postgres, move.selection)) command.push_back("--exclude-table=" + name);
+  const RelationNames late = read_late_relations(move.postgres, move.selection);
   const auto dump = [&](const char* section) {
-    return Child{{job.pg_dump, "--section", section, "--encoding=UTF8", "--exclude-schema=ddb_move", "--no-publications",
-                  "--no-subscriptions", "--no-tablespaces", "--no-password", "--dbname", with_tcp_timeouts(job.postgres)}}
-        .read_all();
+    std::vector<std::string> words = command;
+    words.insert(words.end(), {"--section", section});
+    return Child{std::move(words)}.read_all();
   };
   try {
-    return steps_of_dump(dump("pre-data"), dump("post-data"));
+    std::string pre_data = dump("pre-data");
+    return steps_of_dump(std::move(pre_data), dump("post-data"), late);
   } catch (Failure& failure) {
     failure.error.hint = "--pg-dump must name a pg_dump of the server's version or a later one";
     throw;

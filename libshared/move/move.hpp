@@ -28,12 +28,17 @@ struct Move {
   /// A position above all that the source has committed, which its events will reach without further writes.
   Position mark();
   Feed feed();
+  Fingerprint fingerprint() { return read_fingerprint(postgres, selection); }
+  /// Reads `tables` and `late_tables` again.
+  void load_tables();
 
   const Job& job;
   Connection& postgres;  // with an empty search_path
   Connection ddb;
-  State state;  // as ddb has it
-  std::vector<Table> tables;
+  State state;                     // as ddb has it
+  Selection selection;             // the job's until a move has begun
+  std::vector<Table> tables;       // whose rows both sides have in this phase
+  std::vector<Table> late_tables;  // that finish has yet to copy
 };
 
 /// Begins a read-only transaction in ddb, and returns the position of its snapshot.
@@ -41,8 +46,8 @@ Position begin_ddb_snapshot(Connection& ddb);
 
 /// The name of the database in ddb in which check tries this one of PostgreSQL.
 std::string scratch_database(Connection& postgres);
-/// Runs pg_dump for the job's schema.
-std::vector<Step> dump_schema(const Job& job);
+/// Runs pg_dump for the definitions that move.
+std::vector<Step> dump_schema(Move& move);
 /// Gives a session the settings for which pg_dump has written its statements.
 void prepare_for_steps(Connection& ddb);
 

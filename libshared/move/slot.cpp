@@ -87,13 +87,13 @@ void expect_no_other_move(Connection& postgres, const std::string& name) {
 
 /// MV6: the publication lists its tables, so a new one without a replica identity can still be updated.
 /// It lists partitions, because the TRUNCATE of one is not published through its parent.
-void publish(Connection& postgres, const std::string& name, std::span<const Table> tables) {
+void publish(Connection& postgres, const std::string& name, std::span<const Table> tables, const Selection& selection) {
   expect_no_other_move(postgres, name);
   std::string list;
   for (const Table& table : tables)
     for (const Leaf& leaf : table.leaves) list += (list.empty() ? " TABLE ONLY " : ", ONLY ") + leaf.name;
   postgres.run("BEGIN ISOLATION LEVEL READ COMMITTED");
-  expect_none(read_findings(postgres), "fails");
+  expect_none(read_findings(postgres, selection), "fails");
   const std::string has_all =
       postgres.value(fmt::format("SELECT pubinsert AND pubupdate AND pubdelete AND pubtruncate FROM {}", own_publications));
   // PostgreSQL 18 refuses to update a table whose replica identity has unpublished columns.
@@ -103,7 +103,7 @@ void publish(Connection& postgres, const std::string& name, std::span<const Tabl
   const std::string alter = "ALTER PUBLICATION " + quote_name(name) + " SET";
   if (has_all == "f") postgres.run(alter + " (publish = 'insert, update, delete, truncate')");
   if (!list.empty()) postgres.run(alter + list);
-  expect_none(read_findings(postgres), "fails");  // again, now that the tables are locked
+  expect_none(read_findings(postgres, selection), "fails");  // again, now that the tables are locked
   postgres.run("COMMIT");
 }
 

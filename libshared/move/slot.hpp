@@ -17,7 +17,7 @@ std::vector<std::string> read_move_names(Connection& postgres);
 /// Throws refused if the database has the publication or slot of a move with another name.
 void expect_no_other_move(Connection& postgres, const std::string& name);
 /// Creates the publication, or restores what it has lost. Throws refused, and changes nothing, if a table cannot be published (MV6).
-void publish(Connection& postgres, const std::string& name, std::span<const Table> tables);
+void publish(Connection& postgres, const std::string& name, std::span<const Table> tables, const Selection& selection);
 /// Removes the tables that have lost their replica identity from the publication, so that PostgreSQL updates them again. Throws refused if
 /// there were any.
 void withdraw_unidentified(Connection& postgres, const std::string& name);

@@ -69,10 +69,10 @@ State unpublish_state(Connection& postgres) {
 bool drop_state(Connection& side) {
   const State state = read_state(side);
   if (state.phase == Phase::none) return false;
-  side.run(
-      state.is_view
-          ? "DROP VIEW ddb_move.state; DROP SCHEMA ddb_move"
-          : "DROP TABLE IF EXISTS ddb_move.state, ddb_move.step, ddb_move.copied, ddb_move.definition; DROP SCHEMA ddb_move");
+  side.run(state.is_view
+               ? "DROP VIEW ddb_move.state; DROP SCHEMA ddb_move"
+               : "DROP TABLE IF EXISTS ddb_move.state, ddb_move.step, ddb_move.copied, ddb_move.definition, ddb_move.selection;"
+                 "DROP SCHEMA ddb_move");
   return true;
 }
 

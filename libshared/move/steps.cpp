@@ -26,7 +26,20 @@ std::vector<std::string> key_of(const pg::Node& relation, const pg::Node& column
   return names;
 }
 
-void add_steps(const std::string& script, Stage stage, std::vector<Step>& steps) {
+/// A foreign key needs its parent's rows, a CHECK that is NOT VALID would refuse old rows, and a trigger or rule that fires in a replica
+/// would fire for followed changes.
+bool waits_for_finish(const pg::Node& statement, const RelationNames& late) {
+  if (statement.is("AlterDomainStmt")) return !late.empty() && statement["def"]["skip_validation"];
+  constexpr std::string_view in_replica[] = {"AT_EnableAlwaysTrig", "AT_EnableReplicaTrig", "AT_EnableAlwaysRule",
+                                             "AT_EnableReplicaRule"};
+  const pg::Node& change = statement["cmds"].at(0);
+  if (std::ranges::count(in_replica, change["subtype"].text()) > 0) return true;
+  const pg::Node& constraint = change["def"];
+  return late.contains(key_of(constraint["pktable"], {})) ||
+         (constraint["skip_validation"] && late.contains(key_of(statement["relation"], {})));
+}
+
+void add_steps(const std::string& script, Stage stage, const RelationNames& late, std::vector<Step>& steps) {
   std::set<std::vector<std::string>> primary_keys;
   const pg::Node unparsed;  // ddb will say what is wrong with it
   for (const std::string_view sql : pg::split(script)) {
@@ -40,8 +53,13 @@ void add_steps(const std::string& script, Stage stage, std::vector<Step>& steps)
     if (primary) primary_keys.insert(key_of(node["relation"], constraint["keys"]));
     const bool early = primary || (foreign && primary_keys.contains(key_of(constraint["pktable"], constraint["pk_attrs"])));
     if (stage == Stage::indexes && (foreign || node.is("RefreshMatViewStmt"))) stage = Stage::references;
+    // A comment follows its object.
+    const bool waits =
+        node.is("CommentStmt") ? !steps.empty() && steps.back().stage == Stage::finish : waits_for_finish(node, late);
     steps.push_back(
-        {.stage = early ? Stage::tables : stage,
+        {.stage = waits   ? Stage::finish
+                  : early ? Stage::tables
+                          : stage,
          .sql = std::string{sql.substr(pg::first_token(sql).offset)},
          .names_roles = node.is("GrantStmt") || node.is("AlterDefaultPrivilegesStmt") || node.is("CreatePolicyStmt")});
   }
@@ -49,10 +67,10 @@ void add_steps(const std::string& script, Stage stage, std::vector<Step>& steps)
 
 }  // namespace
 
-std::vector<Step> steps_of_dump(std::string pre_data, std::string post_data) {
+std::vector<Step> steps_of_dump(std::string pre_data, std::string post_data, const RelationNames& late) {
   std::vector<Step> steps;
-  add_steps(without_restrict(std::move(pre_data)), Stage::tables, steps);
-  add_steps(without_restrict(std::move(post_data)), Stage::indexes, steps);
+  add_steps(without_restrict(std::move(pre_data)), Stage::tables, late, steps);
+  add_steps(without_restrict(std::move(post_data)), Stage::indexes, late, steps);
   std::ranges::stable_sort(steps, {}, &Step::stage);
   return steps;
 }

@@ -1,6 +1,7 @@
 // The output of pg_dump as the statements of a move, in the order in which they run.
 #pragma once
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,7 +13,8 @@ enum class Stage {
   tables = 1,      // before the rows; with primary keys and references to them, which would rewrite or check a full table
   indexes = 2,     // after the rows
   references = 3,  // when all tables are at one position (MV2)
-  settings = 4,    // last; one that ddb refuses is left out
+  settings = 4,    // the last of copy; one that ddb refuses is left out
+  finish = 5,      // when ddb has all rows for good (MV9)
 };
 
 struct Step {
@@ -21,8 +23,11 @@ struct Step {
   bool names_roles = false;
 };
 
-/// The arguments are the sections of a plain dump. Its session settings are left out. No I/O.
-std::vector<Step> steps_of_dump(std::string pre_data, std::string post_data);
+/// Each is a schema and a name.
+using RelationNames = std::set<std::vector<std::string>>;
+
+/// Takes the sections of a plain dump, and leaves out its session settings. `late`: the tables that are empty until finish. No I/O.
+std::vector<Step> steps_of_dump(std::string pre_data, std::string post_data, const RelationNames& late = {});
 
 /// The start of a statement on one line, without comments or a password.
 std::string headline(std::string_view sql);

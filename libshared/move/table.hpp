@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -29,6 +30,16 @@ struct Leaf {
   std::string name{};  // as SQL, with its schema
 };
 
+/// What a move does with a table. Stored in ddb_move.selection: never renumber.
+enum class Handling {
+  followed = 0,
+  at_finish = 1,     // finish copies its rows (MV9)
+  without_rows = 2,  // it stays empty in ddb
+  excluded = 3,      // ddb does not get it; this may also be a view
+};
+/// The relations that are not followed, by their names as SQL. Partitions go with their table.
+using Selection = std::map<std::string, Handling>;
+
 /// A table with all its partitions.
 struct Table {
   std::string name{};                    // as SQL, with its schema
@@ -37,7 +48,9 @@ struct Table {
   size_t key_size = 0;                   // zero: there is no key, and rows may be equal
   std::vector<std::string> generated{};  // names of the columns that each side computes
   std::vector<Leaf> leaves{};
+  Handling handling = Handling::followed;
 
+  bool has_partitions() const { return !leaves.empty() && leaves.front().name != name; }
   /// How many leading columns identify a row.
   size_t identity_size() const { return key_size > 0 ? key_size : columns.size(); }
   std::optional<size_t> position(std::string_view column) const;

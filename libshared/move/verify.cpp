@@ -24,20 +24,33 @@ std::vector<Table> begin_snapshots(const Job& job, Fence& fence, Connection& pos
     begin_ddb_snapshot(ddb);
     return move.tables;
   }
+  for (const Table& table : move.late_tables)
+    job.note(fmt::format("table {} is not compared, since finish copies it", table.name));
   Follower follower{move};
   begin_equal_snapshots(move, follower, move.tables, postgres, ddb);
   return move.tables;
 }
 
-Scan scan_of(Connection& side, const Table& table) {
-  std::string columns = table.column_list();
+}  // namespace
+
+ComparedTable::ComparedTable(const Table& of, Connection& ddb) : table{of}, columns{of.column_list()} {
   for (const std::string& name : table.generated) columns += ", " + quote_name(name);
+  // Gateways up to 0.4.0 give the table itself as a row's tableoid.
+  if (!table.has_partitions() ||
+      ddb.value(fmt::format("SELECT tableoid = {}::regclass FROM {} LIMIT 1", quote_text(table.name), table.name)) == "t")
+    return;
+  table.generated.emplace_back("its partition");
+  columns += ", CASE tableoid";
+  for (const Leaf& leaf : table.leaves)
+    columns += fmt::format(" WHEN {}::regclass::oid THEN {}", quote_text(leaf.name), leaf.oid);
+  columns += " END";
+}
+
+Scan ComparedTable::scan(Connection& side) const {
   return [&side, sql = fmt::format("COPY (SELECT {} FROM {}) TO STDOUT", columns, table.name)](const auto& take) {
     side.copy_out(sql, take);
   };
 }
-
-}  // namespace
 
 void begin_equal_snapshots(Move& move, Follower& follower, std::span<const Table> tables, Connection& postgres, Connection& ddb) {
   follower.run_until(move.mark());  // so that the source's snapshot is held no longer than necessary
@@ -50,7 +63,8 @@ void begin_equal_snapshots(Move& move, Follower& follower, std::span<const Table
 }
 
 Comparison compare_sides(const Table& table, Connection& postgres, Connection& ddb, size_t differences_max) {
-  return compare(table, scan_of(postgres, table), scan_of(ddb, table), differences_max);
+  const ComparedTable compared{table, ddb};
+  return compare(compared.table, compared.scan(postgres), compared.scan(ddb), differences_max);
 }
 
 void verify(const Job& job, cli::Output& out) {

@@ -8,6 +8,15 @@
 
 namespace ddb::move {
 
+/// What is compared of each row: its stored and generated values, and its partition.
+struct ComparedTable {
+  ComparedTable(const Table& of, Connection& ddb);
+  Scan scan(Connection& side) const;
+
+  Table table;          // the partition counts as a generated column
+  std::string columns;  // as SQL
+};
+
 /// Begins a transaction on each connection, such that both see the same commits of the source in `tables` (MV4).
 void begin_equal_snapshots(Move& move, Follower& follower, std::span<const Table> tables, Connection& postgres, Connection& ddb);
 /// Reads a table in those transactions.

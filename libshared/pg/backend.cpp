@@ -10,7 +10,7 @@ struct Backend::Parts final : Dispatcher {
   using Dispatcher::Dispatcher;
 
   Login login{state, monitor, output};
-  CopyIn copy{{state, connection, schemas, transaction, switches, errors, monitor, executor, output}};
+  CopyIn copy{{state, connection, schemas, transaction, switches, errors, monitor, planner, executor, output}};
   ExtendedQuery extended{{state, connection, prepared, planner, shared, runner, portals, copy, output}};
   Conversation conversation{{state, connection, transaction, notifications, errors, prepared, planner, shared, runner, login, portals, extended, copy, output}};
 };
@@ -47,10 +47,15 @@ Backend::Backend(Surroundings surroundings) : parts_{std::make_unique<Parts>(std
   environment.schema = [&parts] { return parts.schemas.present_and_known(); };
   environment.whole_schema = [&parts] { return parts.schemas.present(); };
   environment.snapshot = [&parts] { return parts.connection->snapshot(); };
+  environment.current_key = [&parts, &environment](const std::string& cursor, const std::string& table, size_t part) {
+    environment.note_effect();  // a replay would find the cursor elsewhere
+    return parts.portals.current_key(cursor, table, part);
+  };
   environment.cursors = [&parts] { return parts.portals.list(); };
   environment.prepared = [&parts] { return parts.prepared.list(); };
   environment.routines = &parts.interpreter;
   environment.trigger_depth = [&parts] { return parts.interpreter.trigger_depth(); };
+  environment.channels = std::bind_front(&Notifications::channels, &parts.notifications);
   environment.notify = std::bind_front(&Notifications::notify, &parts.notifications);
   // A statement outside a transaction commits without returning here.
   environment.note_lock = [&parts] {

@@ -4,7 +4,12 @@
 
 #include "base/overloaded.hpp"
 #include "pg/execute/statement_traits.hpp"
+#include "pg/parse/parameters.hpp"
 #include "pg/protocol/copy_out.hpp"
+#include "pg/translate/binding.hpp"
+#include "pg/type/composite.hpp"
+#include "pg/type/list_text.hpp"
+#include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
 #include "sql/execute/restore.hpp"
 #include "sql/schema/alter_table.hpp"
@@ -42,7 +47,13 @@ SqlResult<void> Dispatcher::ready_to_run(const Statement& statement) {
 Tag Dispatcher::perform(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
   const size_t outer = state.identities.size();
   for (const sql::StatedIdentity& one : statement.identities) state.identities.push_back(one);
-  const auto run = [&] { return dispatch(statement, parameters, rows, alone); };
+  const auto run = [&] {
+    if (!std::holds_alternative<AlterCommand>(statement.command) && !std::holds_alternative<DefineCommand>(statement.command))
+      return dispatch(statement, parameters, rows, alone);
+    Tag done;
+    connection->without_force([&] { done = dispatch(statement, parameters, rows, alone); });
+    return done;
+  };
   auto tag = is_definition(statement) ? connection.policies().needing_all_rows(run) : run();
   if (state.identities.size() > outer) state.identities.resize(outer);
   if (auto followed = tag ? connection.follow_role(transaction.is_open()) : SqlResult<void>{}; !followed)
@@ -57,15 +68,19 @@ Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> p
       Overloaded{
           [&](const SqlCommand&) { return perform_sql(statement, parameters, rows, alone); },
           [&](const DoCommand& command) {
-            return executor.atomically(alone, [&] {
+            const auto run = [&] {
               const auto done = interpreter.run(command.block);
               return done ? Tag{"DO"} : std::unexpected(done.error());
-            });
+            };
+            return host.run_procedure(alone, run, rows);
           },
           [&](const CopyCommand& command) {
-            return copy_out(command, state.settings, planner, locking, connection.session(), output, alone);
+            return copy_out(command, state.settings, planner, *this, connection.session(), output, alone);
           },
-          [&](const NoCommand& command) { return command.tag; },
+          [&](const NoCommand& command) {
+            if (!command.notice.empty()) output.notice(Severity::notice, "00000", command.notice);
+            return command.tag;
+          },
 
           [&](const BeginCommand& command) { return transaction.begin(command); },
           // Cursors go first: nobody will ask for the rows that they have yet to compute.
@@ -87,11 +102,12 @@ Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> p
           },
 
           [&](const PrepareCommand& command) {
-            return must(planner.prepare(command.name, command.types, command.text)), "PREPARE";
+            must(planner.prepare(command.name, command.types, command.text));
+            return prepared.note_source(command.name, statement.text), "PREPARE";
           },
           [&](const ExecuteCommand& command) { return run_prepared(statement, command, rows, alone); },
           [&](const DeallocateCommand& command) { return deallocate(command); },
-          [&](const DeclareCommand& command) { return portals.declare(statement, command); },
+          [&](const DeclareCommand& command) { return portals.declare(statement, command, parameters); },
           [&](const FetchCommand& command) { return portals.fetch(command); },
           [&](const CloseCommand& command) { return portals.close(command); },
 
@@ -101,7 +117,7 @@ Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> p
           [&](const SequenceCommand& command) { return definers.relations.define_sequence(command, alone); },
           [&](const RenameIndexCommand& command) { return definers.relations.rename_index(command, alone); },
           [&](const ReindexCommand& command) { return definers.relations.reindex(command); },
-          [&](const TruncateCommand& command) { return definers.partitions.truncate(command, alone); },
+          [&](const TruncateCommand& command) { return definers.relations.truncate(command, alone); },
           [&](const DropCommand& command) { return definers.partitions.drop(command, alone); },
           [&](const AlterCommand& command) {
             std::string tag = definers.tables.alter(command, alone);
@@ -123,6 +139,7 @@ Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> p
             return command.creates ? definers.namespaces.create_extension(command.names.front(), alone)
                                    : definers.namespaces.drop_extensions(command, alone);
           },
+          [&](const CollationCommand& command) { return definers.collations.define_collation(command, alone); },
           [&](const DatabaseCommand& command) { return definers.cluster.define_database(command, alone); },
           [&](const DefaultsCommand& command) { return definers.cluster.define_defaults(command, alone); },
           [&](const AccessCommand& command) { return definers.cluster.change_access(command, alone); },
@@ -134,8 +151,34 @@ Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> p
 
 Tag Dispatcher::perform_sql(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
   if (locking.finds_rows_first(statement)) return locking.run(statement, parameters, rows, alone);
+  if (statement.written.may_commit && !connection->is_running() && !transaction.in_block()) {
+    const bool is_first = alone && !transaction.is_open();
+    return host.run_procedure(alone, [&] { return call_procedure(statement, parameters, rows, is_first); }, rows);
+  }
   if (statement.kind == sql::StatementKind::create) return definers.relations.run_create(statement, parameters, alone);
   return executor.run_sql(statement, parameters, rows, alone);
+}
+
+/// `is_first`: nothing has run before it in its transaction.
+Tag Dispatcher::call_procedure(const Statement& call, std::span<const sql::Parameter> parameters, Receiver& rows, bool is_first) {
+  const auto outputs = interpreter.call_procedure([&] {
+    NoRows none;
+    must(executor.execute_sql(call, parameters, none));
+    // K13: a replay of this SQL would run the procedure once more. If no argument can have written, the body gets a new transaction.
+    if (!is_first || callees_in(call.sql()).size() > 1) return connection->note_effect();
+    must(transaction.end_implicit());
+    must(transaction.begin_implicit());
+  });
+  if (!outputs) return std::unexpected(outputs.error());
+  std::string list;
+  std::vector<sql::Parameter> values;
+  for (size_t i = 0; i < std::min(outputs->size(), call.written.columns.size()); ++i) {
+    append(list, "? AS " + sql::quote_name(call.written.columns[i].name));
+    values.push_back({.name = {}, .value = (*outputs)[i]});
+  }
+  if (list.empty()) return "CALL";
+  const auto sent = executor.execute_sql(*Statement::of_sql("SELECT " + list), values, rows);
+  return sent ? Tag{"CALL"} : std::unexpected(sent.error());
 }
 
 /// EXECUTE name (values): they are expressions, of the parameters' types.
@@ -149,16 +192,30 @@ Tag Dispatcher::run_prepared(const Statement& execute, const ExecuteCommand& com
   if (command.values.size() != types.size())
     return refuse("42601", "wrong number of parameters for prepared statement \"" + command.name + "\"",
                   fmt::format("it has {}, and {} are given", types.size(), command.values.size()));
+  const auto schema = schemas.with_temporaries();
+  const auto cast_to = [&](uint32_t type) {
+    if (const auto made = made_type(*schema, type))
+      return fmt::format("::{}{}", bound_name(*schema, made->name), made->array ? "[]" : "");
+    return type == oid::unknown ? "" : fmt::format("::{}", type_of(type).words);
+  };
   std::string values;
-  for (size_t i = 0; i < types.size(); ++i) {
-    values += (i == 0 ? "SELECT (" : ", (") + command.values[i] + ")";
-    if (types[i] != oid::unknown && types[i] != oid::text) values += "::" + std::string{type_of(types[i]).words};
-  }
+  for (size_t i = 0; i < types.size(); ++i)
+    values +=
+        fmt::format("{}({}){}", i == 0 ? "SELECT " : ", ", command.values[i], types[i] == oid::text ? "" : cast_to(types[i]));
   std::vector<sql::Parameter> parameters;
   if (!values.empty()) {
     ReturnedRows sink;
     must(unplaced(executor.execute_sql(*must(planner.read(values)), {}, sink)));
     for (codec::Value& value : sink.kept.rows.at(0)) parameters.push_back({.name = {}, .value = std::move(value)});
+  }
+  if (!command.head.empty()) {
+    if (statement->kind != sql::StatementKind::select) return refuse("42809", "prepared statement is not a SELECT");
+    const std::string query = with_parameters_as(statement->text, [&](size_t n) {
+      return fmt::format("(${}{})", n, cast_to(n - 1 < types.size() ? types[n - 1] : oid::unknown));
+    });
+    const auto create = must(unplaced(planner.read(fmt::format("{}{} {}", command.head, query, command.tail))));
+    parameters.resize(statement->written.parameter_count);
+    return runner.run(*create, parameters, rows, alone);
   }
   rows.are_of(statement);
   return runner.run(*statement, parameters, rows, alone);
@@ -173,9 +230,12 @@ Tag Dispatcher::deallocate(const DeallocateCommand& command) {
 
 /// A pooler sends DISCARD ALL before it gives the session to another client.
 Tag Dispatcher::discard(const DiscardCommand& command) {
+  if (command.all || command.only_sequences) connection->forget_drawn_numbers();
+  if (command.only_sequences) return "DISCARD SEQUENCES";
   if (command.all) {
     state.settings.reset_all();
     prepared.clear();
+    (void)portals.close(CloseCommand{});
     (void)notifications.listen({.channel = {}, .listens = false});
     (void)state.locks.give_all_back();
     must(connection.follow_role(transaction.is_open()));

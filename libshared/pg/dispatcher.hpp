@@ -49,6 +49,7 @@ class Dispatcher : public Performer {
  private:
   Tag dispatch(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone);
   Tag perform_sql(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone);
+  Tag call_procedure(const Statement& call, std::span<const sql::Parameter> parameters, Receiver& rows, bool is_first);
   Tag run_prepared(const Statement& execute, const ExecuteCommand& command, Receiver& rows, bool alone);
   Tag deallocate(const DeallocateCommand& command);
   Tag discard(const DiscardCommand& command);

@@ -16,6 +16,7 @@
 #include "sql/read/virtual_table.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema_text/key_order_text.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 #include "sql/write/routines.hpp"
 
 namespace ddb::shell {
@@ -191,10 +192,14 @@ class Dump {
 
   Result<void> rows(const sql::Table& table) {
     const RowColumns columns = row_columns(table);
+    const auto ignore_checks = [&](const std::string& value) {
+      return sql::has_check_exceptions(table) ? sink_.statement("PRAGMA ignore_check_constraints=" + value) : Result<void>{};
+    };
+    if (auto told = ignore_checks("ON"); !told) return told;
     if (auto told = sink_.rows_of(columns.insert, columns.count); !told) return told;
     Rows sink{*this};
     const auto done = session_.execute(columns.select + key_order(table), {}, sink);
-    return done ? Result<void>{} : std::unexpected(error_of(done.error()));
+    return done ? ignore_checks("OFF") : std::unexpected(error_of(done.error()));
   }
 
   /// Of the whole database, unless it is zero.

@@ -78,9 +78,11 @@ Prefetcher* Session::prefetcher() { return impl_ ? &impl_->executor.prefetcher()
 
 void Session::go_on() { (void)impl_->dispatcher.resume_query(false); }
 
-SqlResult<Session::Description> Session::describe(std::string_view sql) {
+SqlResult<Session::Description> Session::describe(std::string_view sql) { return describe_through(sql, nullptr); }
+
+SqlResult<Session::Description> Session::describe_through(std::string_view sql, const ViewPaths* paths) {
   const ParsedStatement s = parse_statement(sql);
-  auto columns = impl_->dispatcher.describe(s);
+  auto columns = impl_->dispatcher.describe(s, paths);
   impl_->charge_memory();
   if (!columns) return std::unexpected(columns.error());
   return Description{s.head.kind, *std::move(columns), parameter_names(s)};
@@ -165,6 +167,8 @@ SqlResult<void> Session::restate(std::span<const Restatement> restatements) {
   return impl_->dispatcher.definitions().restate(restatements);
 }
 
+void Session::forget_drawn_numbers() { impl_->executor.workspace().sequences().drawn().forget(); }
+bool Session::has_cluster_level(uint32_t level) { return impl_->catalog.has_cluster_level(level, true); }
 void Session::empty_at_commit() { impl_->temporary().empty_at_commit(); }
 std::string Session::temporary_text(std::string_view table) const { return impl_->temporary().text_of(table); }
 
@@ -212,11 +216,11 @@ void Session::check_unique_at_commit() {
   if (impl_->block().is_open()) impl_->settings().options.unique_check = UniqueCheck::at_commit;
 }
 
-Result<void> Session::mind(bool foreign_keys, bool triggers, uint64_t by) {
+Result<void> Session::mind(bool foreign_keys, bool triggers, uint64_t by, bool as_replica) {
   if (auto settled = impl_->dispatcher.settle(); !settled) return std::unexpected(settled.error().error);
   impl_->settings().foreign_keys = foreign_keys;
   impl_->settings().keys_waived_by = foreign_keys ? everybody : by;
-  auto used = impl_->executor.use_triggers(triggers);
+  auto used = impl_->executor.use_triggers(triggers, as_replica);
   if (used) impl_->settings().triggers_waived_by = triggers ? everybody : by;
   return used;
 }
@@ -300,7 +304,12 @@ SqlResult<void> Session::may_lock_rows(std::span<const std::string> relations, u
 }
 
 Result<void> Session::give_database(uint64_t role, const std::string& name) { return impl_->dispatcher.access().give_database(role, name); }
-Result<void> Session::inherit_rights(uint64_t dropped, uint64_t created) { return impl_->executor.privileges().inherit({{.of = dropped, .id = created, .leaves_copy = true}}); }
+void Session::without_force(const std::function<void()>& body) { impl_->executor.privileges().without_force(body); }
+Result<void> Session::inherit_rights(uint64_t dropped, uint64_t created, size_t columns) {
+  Successor next{.of = dropped, .id = created, .leaves_copy = true};
+  for (uint32_t column = 1; column <= columns; ++column) next.columns.emplace(column, column);
+  return impl_->executor.privileges().inherit({std::move(next)});
+}
 Result<void> Session::edit_defaults(const DefaultsEdit& edit) { return impl_->dispatcher.access().edit_defaults(edit); }
 std::vector<DefaultsEdit> Session::defaults_edits() const {
   const auto roles = changed_roles();

@@ -72,11 +72,15 @@ class Session {
     std::vector<std::string> parameters;  // by position; empty for bare ones
   };
   virtual SqlResult<Description> describe(std::string_view sql);
+  /// The same with StatementOptions::view_paths, which may be nullptr.
+  SqlResult<Description> describe_through(std::string_view sql, const ViewPaths* paths);
   /// A statement has called a function or a trigger, so execute() and describe() are nested in it (write/routines.hpp). They cannot end the
   /// transaction then. BEGIN keeps that open behind the statement, which definitions need.
   bool is_running() const;
   /// The statements of `body` have the rights of the owner of a table or view, whom it is told. refused: that role is gone.
   SqlResult<void> as_owner(uint64_t object, const std::function<void(uint64_t role)>& body);
+  /// The statements of `body`, which must not throw, see all rows of the role's own tables, in spite of FORCE ROW LEVEL SECURITY.
+  void without_force(const std::function<void()>& body);
   /// For a function that the running statement has called: a query in the same transaction. Other statements are refused.
   SqlResult<Description> describe_within(std::string_view sql);
   SqlResult<StatementResult> query_within(std::string_view sql, std::span<const Parameter> parameters, RowSink& sink);
@@ -94,6 +98,9 @@ class Session {
   /// Before a statement is translated with schema(): makes sure that it has all committed definitions that may concern the statement.
   /// Errors: of env::Meta and env::KvTxn.
   Result<void> look_for(std::string_view statement);
+
+  /// As Catalog::has_cluster_level(); it may wait.
+  bool has_cluster_level(uint32_t level);
 
   /// An explicit transaction is open.
   virtual bool in_transaction() const;
@@ -148,7 +155,8 @@ class Session {
   void only_under(LeaseId lease);
   /// Whether foreign keys are kept, and triggers run, for rows that are changed from now on. Between statements. Changes are refused
   /// if they would skip a foreign key or trigger of a table that the role `by` does not own (SE17).
-  Result<void> mind(bool foreign_keys, bool triggers, uint64_t by = everybody);
+  /// `as_replica`: those of ENABLE REPLICA and ENABLE ALWAYS run although `triggers` is false.
+  Result<void> mind(bool foreign_keys, bool triggers, uint64_t by = everybody, bool as_replica = false);
   /// SET CONSTRAINTS ALL: looks at the deferred foreign keys now, and from now on after each statement; or at the commit again.
   SqlResult<void> defer_constraints(bool defer);
   /// The same for one UNIQUE by its name; that of a foreign key lets all of them wait for the commit, or does nothing.
@@ -157,9 +165,11 @@ class Session {
   SqlResult<void> check_deferred();
   /// The temporary table that the last CREATE TABLE has made, if any, is emptied by each commit from now on.
   void empty_at_commit();
+  /// Makes currval() and lastval() undefined, as in a new session.
+  void forget_drawn_numbers();
   /// The temporary table's CREATE TABLE and each CREATE INDEX, as a script; empty: there is no such table.
   std::string temporary_text(std::string_view table) const;
-  /// The temporary view's CREATE VIEW; empty: there is no such view.
+  /// The temporary view's CREATE VIEW and each CREATE TRIGGER, as a script; empty: there is no such view.
   std::string temporary_view_text(std::string_view view) const;
   /// The relations that a query or change names without a schema, and for which SQLite takes temporary ones.
   std::vector<std::string> shadowed_relations(std::string_view sql) const;
@@ -175,7 +185,8 @@ class Session {
   /// Makes a role the owner of a database; empty: of this one. The caller has checked the right to do so. Errors: of env::Meta.
   Result<void> give_database(uint64_t role, const std::string& name = {});
   /// Gives an object that the open transaction has created the owner and grants of one that it has dropped, and no others.
-  Result<void> inherit_rights(uint64_t dropped, uint64_t created);
+  /// `columns`: so many of its first columns are the same, and keep their grants.
+  Result<void> inherit_rights(uint64_t dropped, uint64_t created, size_t columns = 0);
   /// The roles as the open transaction sees them. nullptr: it has changed no roles and granted nothing.
   std::shared_ptr<const Access> changed_roles() const;
   /// Changes the settings that sessions begin with, as a part of the open transaction. The caller has checked the right to do so.

@@ -270,6 +270,7 @@ int sqlite3_create_module_v2(sqlite3* db, const char* name, const sqlite3_module
     return own.sqlite3_create_module_v2(db, name, module, app, destroy);
   }
   const Guard guard{db};
+  connection->function_names.insert(sql::to_lower(name));
   connection->modules.add(db, name, module, app, destroy);
   own.sqlite3_create_module_v2(db, name, module, app, nullptr);  // for tables in temp and attached databases
   return on_inner(*connection, [&](sqlite3* inner) { return own.sqlite3_create_module_v2(inner, name, module, app, nullptr); });

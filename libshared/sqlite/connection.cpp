@@ -12,6 +12,8 @@
 #include "sqlite/directory_server.hpp"
 #include "sqlite/enrolment.hpp"
 #include "sqlite/listed_schema.hpp"
+#include "sqlite/listed_statistics.hpp"
+#include "sqlite/pragmas.hpp"
 
 namespace ddb::sqlite {
 
@@ -279,6 +281,8 @@ Trouble Connection::enter(const Stub& stub) {
   seat_ = *std::move(seat);
   file_pragmas.use(*seat_.database, home_->kv(), !read_only);
   file_pragmas.add_tables(inner_);
+  add_pragma_tables(*this);
+  list_statistics(inner_, seat_.database->catalog());
   counters_.use_catalog(seat_.database->catalog());
   seat_.kv->on_commit = [this](Timestamp at) {
     has_committed_ = true;

@@ -62,7 +62,8 @@ struct Statement {
   std::optional<std::vector<Origin>> origins{};  // of its columns, once somebody has asked
   std::deque<std::u16string> wide{};             // texts that the program has been given
   BoundPointers pointers{};
-  bool is_recursive = false;  // as may_be_endless() says of its own text
+  bool is_recursive = false;   // as may_be_endless() says of its own text
+  bool calls_program = false;  // a query: as OpenQueries::may_call_program() said when it was prepared
 };
 
 /// When the program is willing to wait for others.
@@ -239,7 +240,7 @@ class Connection {
   OpenChanges open_changes{*this};
   OpenQueries open_queries{*this};
   StatementCache spares;
-  std::set<std::string> function_names;  // of the program, in lower case
+  std::set<std::string> function_names;  // of the program's functions and modules, in lower case
   int functions_running = 0;             // of the program, called by the session
   /// A query of such a function has failed for a reason that is not its own, so the statement that called the function fails too.
   std::optional<sql::SqlError> failed_within;

@@ -21,7 +21,8 @@ bool uses_session_state(const sql::ParsedStatement& s) {
 
 bool calls_any(const sql::ParsedStatement& s, const std::set<std::string>& functions) {
   const auto is_one = [&](size_t call) { return functions.contains(sql::to_lower(s.name(call))); };
-  return !functions.empty() && std::ranges::any_of(sql::calls_within(s, s.all()), is_one);
+  return !functions.empty() && (std::ranges::any_of(sql::calls_within(s, s.all()), is_one) ||
+                                std::ranges::any_of(sql::relations_within(s, s.all()), is_one));
 }
 
 }  // namespace

@@ -24,7 +24,7 @@ struct QueryTraits {
   bool is_portable = true;  // it means the same in a new session, temporary objects aside
   bool calls_program = false;
 };
-/// `functions`: of the program, in lower case.
+/// `functions`: the program's functions and modules, in lower case.
 QueryTraits traits_of(std::string_view sql, const sql::Schema& schema, const std::set<std::string>& functions);
 
 }  // namespace ddb::sqlite

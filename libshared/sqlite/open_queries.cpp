@@ -13,6 +13,7 @@ namespace {
 
 /// Such a name may hide a table of the cluster. A view of the cluster sees no temporary object.
 bool names_temporary(sqlite3* inner, std::string_view sql) {
+  if (own.sqlite3_db_filename(inner, "temp") == nullptr) return false;
   const auto query = sql::Query::prepare(inner, "SELECT 1 FROM sqlite_temp_schema WHERE instr(lower(?1), lower(name))");
   if (query) query->bind(1, sql);
   return !query || query->step() != SQLITE_DONE;
@@ -20,11 +21,24 @@ bool names_temporary(sqlite3* inner, std::string_view sql) {
 
 }  // namespace
 
-/// The row after a recursive query's last one may never come, so none is computed ahead.
+/// The schema lacks temporary views, so these are presumed to.
+bool OpenQueries::may_call_program(std::string_view sql) const {
+  if (connection_.function_names.empty()) return false;
+  bool calls = false;
+  (void)connection_.with_inner([&](sqlite3* inner) {
+    calls = traits_of(sql, *connection_.seat_.session->present_schema(), connection_.function_names).calls_program ||
+            names_temporary(inner, sql);
+  });
+  return calls;
+}
+
+/// No row is computed ahead if the program would notice that, or in a recursive query, whose next row may never come.
 void OpenQueries::offer(const Statement& statement, Answer& answer) const {
   if (statement.about.kind != sql::StatementKind::select || statement.instead || statement.pointers.any()) return;
   if (connection_.modules.are_at_work() || connection_.functions_running > 0) return;
-  answer.query = std::make_shared<OpenQuery>(answer, statement.is_recursive ? OpenQuery::Batch::exactly(1) : OpenQuery::Batch{});
+  using Batch = OpenQuery::Batch;
+  const Batch batch = statement.is_recursive ? Batch::exactly(1) : statement.calls_program ? Batch{.rows = 1} : Batch{};
+  answer.query = std::make_shared<OpenQuery>(answer, batch);
 }
 
 sql::SqlResult<void> OpenQueries::advance(Answer& answer, size_t row) {
@@ -86,8 +100,7 @@ void OpenQueries::free_session() {
 bool OpenQueries::move_aside(OpenQuery& query) {
   const Seat& own_seat = connection_.seat_;
   if (connection_.in_transaction_ || !connection_.limits.empty()) return false;
-  if (own.sqlite3_db_filename(connection_.inner(), "temp") != nullptr && names_temporary(connection_.inner(), query.sql()))
-    return false;
+  if (names_temporary(connection_.inner(), query.sql())) return false;
   const auto opened = std::make_shared<sql::Session*>();
   sql::SessionOptions options;
   options.yield = [&connection = connection_, opened] {

@@ -23,6 +23,8 @@ class OpenQueries {
  public:
   explicit OpenQueries(Connection& connection) : connection_{connection} {}
 
+  /// True if the query or one of its views may call a function or a module of the program.
+  bool may_call_program(std::string_view sql) const;
   /// Before a statement runs: lets it give its rows in batches, if it can. `answer` must stay until its end().
   void offer(const Statement& statement, Answer& answer) const;
   /// The program asks for this row, which `answer` has afterwards if there is one.

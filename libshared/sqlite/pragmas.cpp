@@ -6,7 +6,9 @@
 
 #include "sql/parse/group_request.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/read/list_table.hpp"
 #include "sqlite/query_rows.hpp"
+#include "sqlite/schema_edits.hpp"
 
 namespace ddb::sqlite {
 
@@ -90,7 +92,60 @@ void database_list(Connection& connection, Answer& answer) {
   }
 }
 
+/// The rows of a PRAGMA without an argument, for a query that the session runs. Each ends with the name of its schema.
+Result<std::shared_ptr<const sql::ListRows>> pragma_rows(Connection& connection, const char* name) {
+  const LoopUnlock others{connection.home().loop_lock()};
+  const std::string text = std::string{"PRAGMA "} + name;
+  Answer answer;
+  if (is_of_outer(sql::parse_statement(text).head.pragma)) {
+    const ReentrancyGuard inside;
+    const auto query = sql::Query::prepare(connection.outer(), text);
+    if (!query) return std::unexpected(query.error());
+    if (const auto taken = take_rows(*query, {}, answer); !taken) return std::unexpected(taken.error().error);
+  } else if (const auto ran = run_pragma(connection, text, answer); !ran) {
+    return std::unexpected(ran.error().error);
+  }
+  sql::ListRows rows(answer.rows());
+  for (size_t row = 0; row < rows.size(); ++row) {
+    for (size_t column = 0; column < answer.columns().size(); ++column) rows[row].push_back(answer.at(row, column));
+    rows[row].emplace_back("main");
+  }
+  return sql::list_of(std::move(rows));
+}
+
 }  // namespace
+
+void add_pragma_tables(Connection& connection) {
+  const auto add = [&](const char* name, const std::string& columns) {
+    sql::register_list_table(connection.inner(), std::string{"pragma_"} + name, columns + ", schema HIDDEN",
+                             [&connection, name] { return pragma_rows(connection, name); });
+  };
+  add("busy_timeout", "timeout");
+  add("database_list", "seq, name, file");
+  for (const char* const name : {"analysis_limit",
+                                 "automatic_index",
+                                 "cache_size",
+                                 "cache_spill",
+                                 "cell_size_check",
+                                 "checkpoint_fullfsync",
+                                 "count_changes",
+                                 "empty_result_callbacks",
+                                 "full_column_names",
+                                 "fullfsync",
+                                 "journal_size_limit",
+                                 "legacy_alter_table",
+                                 "locking_mode",
+                                 "max_page_count",
+                                 "read_uncommitted",
+                                 "reverse_unordered_selects",
+                                 "secure_delete",
+                                 "short_column_names",
+                                 "synchronous",
+                                 "temp_store",
+                                 "threads",
+                                 "writable_schema"})
+    add(name, name);
+}
 
 bool is_of_outer(const sql::PragmaHead& pragma) {
   return std::ranges::count(of_outer, pragma.name) > 0 || gateway::FilePragmas::is_remembered(pragma);
@@ -105,6 +160,8 @@ sql::SqlResult<sql::StatementResult> run_pragma(Connection& connection, std::str
   const sql::ParsedStatement statement = sql::parse_statement(sql);
   const sql::PragmaHead& pragma = statement.head.pragma;
   if (pragma.name == "query_only" && pragma.assigns) return set_query_only(connection, sql);
+  if (pragma.name == "journal_mode" && sql::same_name(pragma.value, "off") && is_defensive(connection))
+    return run_pragma(connection, "PRAGMA journal_mode", answer);
   if (is_for_mirror(connection, pragma)) return ask_mirror(connection, statement, answer);
   sql::StatementResult result{.kind = sql::StatementKind::pragma, .tag = statement.head.tag};
   if (gateway::FilePragmas::has(pragma)) return on_file(connection, result, [&](auto& file) { return file.run(pragma, answer); });

@@ -17,6 +17,9 @@ bool is_for_mirror(const Connection& connection, const sql::PragmaHead& pragma);
 /// Runs any other PRAGMA, here or in the session.
 sql::SqlResult<sql::StatementResult> run_pragma(Connection& connection, std::string_view sql, Answer& answer);
 
+/// Registers pragma_busy_timeout and its like in the session, for the PRAGMAs that it does not run itself.
+void add_pragma_tables(Connection& connection);
+
 /// VACUUM has nothing to compact, but some PRAGMAs take effect with it.
 sql::SqlResult<sql::StatementResult> run_vacuum(const Statement& statement, Answer& answer);
 

@@ -11,6 +11,7 @@
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/row/query.hpp"
+#include "sql/row/sqlite_values.hpp"
 #include "sql/session/pragma.hpp"
 #include "sqlite/answer_table.hpp"
 #include "sqlite/calls.hpp"
@@ -76,11 +77,15 @@ std::optional<sql::SqlError> syntax_error(Connection& connection, const sql::Par
   const bool of_ddb = sql::access_statement(parsed) || parsed.is(0, "TRUNCATE");
   if (of_ddb || (kind != other && kind != create && kind != drop)) return std::nullopt;
   const ReentrancyGuard inside;
-  const auto tried = sql::Query::prepare(connection.outer(), parsed.text);
+  // The outer connection refuses a table before it reads the columns. IF NOT EXISTS comes too often to open another one.
+  std::optional<sql::PrivateDb> empty_db;
+  sqlite3* const db =
+      kind == create && parsed.is(1, "TABLE") && !parsed.is(2, "IF") ? empty_db.emplace().get() : connection.outer();
+  const auto tried = sql::Query::prepare(db, parsed.text);
   if (tried) return std::nullopt;
   sql::SqlError error = sql::to_sql_error(tried.error());
   if (error.sqlstate != "42601") return std::nullopt;
-  if (const int offset = own.sqlite3_error_offset(connection.outer()); offset >= 0)
+  if (const int offset = own.sqlite3_error_offset(db); offset >= 0)
     error.position = sql::position_at(parsed.text, static_cast<size_t>(offset));
   return error;
 }
@@ -125,6 +130,8 @@ sql::SqlResult<void> describe(Statement& statement, const sql::ParsedStatement& 
   if (parsed.is(0, "VACUUM") && (parsed.is(1, "INTO") || parsed.is(2, "INTO")))
     statement.instead = [](const Statement& self, Answer&) { return vacuum_into(self.connection, self.sql, self.arguments); };
   statement.is_recursive = parsed.head.kind == sql::StatementKind::select && may_be_endless(parsed);
+  statement.calls_program =
+      parsed.head.kind == sql::StatementKind::select && connection.open_queries.may_call_program(parsed.text);
   if (is_lone_call(connection, parsed)) statement.instead = run_lone_call;
   if (parsed.head.kind == sql::StatementKind::alter) statement.instead = run_alter_table;
   if (parsed.head.kind != sql::StatementKind::pragma) return {};

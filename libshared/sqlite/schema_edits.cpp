@@ -196,9 +196,10 @@ bool edits_schema(const sql::ParsedStatement& statement) {
   return changes_rows(statement.head.kind) && is_schema_table(dml.table) && (dml.schema.empty() || is_main(dml.schema.c_str()));
 }
 
+bool is_defensive(const Connection& connection) { return is_switched_on(connection.outer(), SQLITE_DBCONFIG_DEFENSIVE); }
+
 bool may_edit_schema(const Connection& connection) {
-  return is_switched_on(connection.outer(), SQLITE_DBCONFIG_WRITABLE_SCHEMA) &&
-         !is_switched_on(connection.outer(), SQLITE_DBCONFIG_DEFENSIVE);
+  return is_switched_on(connection.outer(), SQLITE_DBCONFIG_WRITABLE_SCHEMA) && !is_defensive(connection);
 }
 
 sql::SqlResult<sql::StatementResult> run_schema_edit(const Statement& statement, Answer&) {

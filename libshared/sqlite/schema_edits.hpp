@@ -10,6 +10,8 @@ namespace ddb::sqlite {
 
 /// An INSERT, UPDATE or DELETE of the main database's sqlite_schema.
 bool edits_schema(const sql::ParsedStatement& statement);
+/// Whether the program has set SQLITE_DBCONFIG_DEFENSIVE.
+bool is_defensive(const Connection& connection);
 /// Whether the program has set PRAGMA writable_schema.
 bool may_edit_schema(const Connection& connection);
 

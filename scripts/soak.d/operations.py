@@ -89,7 +89,16 @@ def typed_keys(world: World, random: Random) -> None:
     world.cluster.sql("INSERT OR IGNORE INTO spans VALUES (0, 'P2D')")
     if (found := world.cluster.pg_sql("SELECT count(*) FROM spans WHERE span > '0'")) != [(rows,)]:
         raise Fault(f"a unique index of {rows} intervals has {found} entries")
-    world.cluster.pg_sql("DROP TABLE IF EXISTS spans")
+    world.cluster.pg_sql("DROP TABLE IF EXISTS spans, words")
+    caseless = "provider = icu, locale = 'und-u-ks-level2', deterministic = false"
+    world.cluster.pg_sql(f"CREATE COLLATION IF NOT EXISTS caseless ({caseless})")
+    world.cluster.pg_sql("CREATE TABLE IF NOT EXISTS words (word text COLLATE caseless PRIMARY KEY)")
+    for letter in "äÄ":
+        world.cluster.pg_sql(f"INSERT INTO words SELECT '{letter}' || i {series}")
+    if (found := world.cluster.pg_sql("SELECT count(*) FROM words WHERE word < 'B'")) != [(rows,)]:
+        raise Fault(f"a key of {rows} words without case has {found} entries")
+    world.cluster.pg_sql("DROP TABLE IF EXISTS words")
+    world.cluster.pg_sql("DROP COLLATION IF EXISTS caseless")
 
 
 def book_twice(world: World, random: Random) -> None:

@@ -4,6 +4,7 @@ CREATE ROLE staff;
 CREATE ROLE clerk LOGIN PASSWORD 'secret' IN ROLE staff;
 ALTER ROLE clerk SET search_path = public, "Back Room";
 ALTER DATABASE shop SET DateStyle = 'German';
+ALTER DATABASE shop SET timezone_abbreviations = 'India';
 CREATE SCHEMA "Back Room";
 CREATE TYPE mood AS ENUM ('sad', 'ok');
 CREATE DOMAIN moment AS timestamptz;

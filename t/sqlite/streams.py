@@ -143,6 +143,29 @@ class Streams(unittest.TestCase):
         self.db.create_function("rest", 1, lambda row: len(self.db.execute(sql, (ROWS,)).fetchall()) if row == 1000 else 0)
         self.assertEqual(take(self.db.execute(sql, (1,)), ROWS + 1), [int(row == 1000) for row in range(1, ROWS + 1)])
 
+    def test_a_function_runs_in_the_step_of_its_row(self) -> None:
+        self.db.create_function("regexp", 2, lambda pattern, value: self.note(value), deterministic=True)
+        late = "SELECT CASE WHEN id > 5 THEN id REGEXP '' END FROM line"
+        self.db.executescript(f"CREATE VIEW late AS {late}; CREATE TEMP VIEW passing AS {late}")
+        for sql in late, "SELECT * FROM late", "SELECT * FROM passing":
+            self.calls.clear()
+            take(self.db.execute(sql), 7)
+            self.assertEqual(self.calls, [6, 7, 8], sql)  # Python asks for one more row
+        self.db.execute("DROP VIEW late")
+
+    def test_pragmas_and_statistics_as_tables(self) -> None:
+        self.db.executescript(
+            """CREATE TABLE counted (a PRIMARY KEY, b, c); CREATE INDEX by_both ON counted (b, c);
+            INSERT INTO counted SELECT id, id % 2, id % 4 FROM line LIMIT 8; ANALYZE counted"""
+        )
+        self.assertEqual(
+            take(self.db.execute("SELECT stat FROM sqlite_stat1 WHERE tbl = 'counted' ORDER BY idx"), 3), ["8 4 2", "8 1"]
+        )
+        self.assertEqual(self.value("SELECT file FROM pragma_database_list"), os.path.realpath(PATH))
+        for name in "cache_size", "synchronous", "query_only", "busy_timeout":
+            self.db.execute(f"PRAGMA {name} = 1")
+            self.assertEqual(self.value(f"SELECT * FROM pragma_{name}"), 1, name)
+
     def test_an_error_comes_at_its_row(self) -> None:
         for row, begin in itertools.product((5, 1000), ("", "BEGIN")):
             self.db.execute(begin)

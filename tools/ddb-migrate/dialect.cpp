@@ -164,7 +164,6 @@ class Rewriter {
     for (const pg::AlterCommand::Action& action : command.actions) {
       const sql::Table* const table = schema().find_table(command.table);
       if (table == nullptr) return command.if_exists ? Result<void>{} : std::unexpected(sql::no_such_table(command.table));
-      if (action.trigger_switch) return not_in_migrations("ENABLE or DISABLE TRIGGER");
       const bool there =
           action.constraint.empty() ? table->find_column(action.column) != nullptr : has_constraint(action.constraint);
       if (!action.column.empty() && there != action.wanted) continue;

@@ -14,8 +14,14 @@ int main(int argc, char** argv) {
     added.option("to", to, "connection string of the database that it moves to");
     added.option("--timeout", job.timeout, "how long to try again after a server is lost").with_output();
     if (run == move::check || run == move::copy) {
-      added.option("--pg-dump", job.pg_dump, "the program that reads the schema; no older than the server");
-    } else {
+      added.option("--pg-dump", job.pg_dump, "the program that reads the schema; no older than the server")
+          .option("--exclude", job.excluded, "leave this table or view out; can be repeated")
+          .option("--exclude-rows", job.excluded_rows, "create this table without its rows; can be repeated")
+          .option("--at-finish", job.at_finish, "let finish copy this table, which then needs no key; can be repeated")
+          .flag("--rest-at-finish", job.rest_at_finish, "the same for every table whose changes PostgreSQL cannot send")
+          .flag("--keep-locale", job.keep_locale, "do not give the database in ddb the locale of PostgreSQL's");
+    }
+    if (run != move::copy) {
       added.option("-o,--oracle", oracle, "for the way back: the cluster's oracles; default: DDB_ORACLE")
           .option("--certs", certs, "for the way back: the directory with the keys; default: DDB_CERTS");
     }
@@ -36,6 +42,8 @@ int main(int argc, char** argv) {
 
   const char* const slot_help = "warn when PostgreSQL keeps so many megabytes of WAL for the move";
   command("check", move::check, "list what would fail or differ; changes nothing in PostgreSQL")
+      .option("--sample-rows", job.sample_rows, "rows to try of each table")
+      .between(0, 100'000)
       .option("--statements", job.statements, "try the statements of this file instead of those of pg_stat_statements");
   command("copy", move::copy, "copy roles, schema and rows; goes on where it was stopped")
       .option("-j,--jobs", job.jobs, "tables at a time")

@@ -6,11 +6,8 @@
 #include <map>
 #include <tuple>
 
-#include "base/text.hpp"
 #include "pg/catalog/values.hpp"
-#include "pg/type/name_resolver.hpp"
 #include "pg/type/namespaces.hpp"
-#include "pg/type/scan.hpp"
 #include "sql/access/grants.hpp"
 #include "sql/access/rights.hpp"
 #include "sql/access/scopes.hpp"
@@ -79,130 +76,6 @@ std::string letters_of(sql::Rightset rights, sql::Rightset grantable) {
 
 std::string named(const Environment& environment, uint64_t role) {
   return role == sql::everybody ? "" : quoted_role(role_name(environment, role_oid(role)));
-}
-
-/// Of has_..._privilege(). `named`: its first argument is one.
-uint64_t role_asked_about(const Environment& environment, bool named, sqlite3_value* first) {
-  constexpr uint64_t stranger = UINT64_MAX;  // has only the rights of PUBLIC
-  if (!named) return environment.role;
-  if (sql::view_of(first) == sql::ValueView{std::string_view{"public"}}) return stranger;
-  const sql::Access& roles = roles_of(environment);
-  const auto* const name =
-      sqlite3_value_type(first) == SQLITE_TEXT ? reinterpret_cast<const char*>(sqlite3_value_text(first)) : nullptr;
-  const sql::Role* const role =
-      name != nullptr ? roles.find(name) : roles.find(static_cast<uint64_t>(sqlite3_value_int64(first) - role_oids));
-  return role != nullptr ? role->id : environment.role;
-}
-
-/// has_function_privilege([user,] function, 'EXECUTE'). The function is a number, or "name(types)".
-void has_function_privilege(sqlite3_context* context, int count, sqlite3_value** arguments) {
-  const auto& environment = *static_cast<const Environment*>(sqlite3_user_data(context));
-  if (count < 2 || sqlite3_value_type(arguments[count - 2]) == SQLITE_NULL) return;
-  const auto schema = environment.whole_schema();
-  const sql::SchemaObject* view = nullptr;
-  if (sqlite3_value_type(arguments[count - 2]) == SQLITE_INTEGER) {
-    for (const auto& [id, routine] : schema->routines)
-      if (oid_of(id) == sqlite3_value_int64(arguments[count - 2])) view = &routine;
-  } else {
-    const std::string said = reinterpret_cast<const char*>(sqlite3_value_text(arguments[count - 2]));
-    const auto named = Routine::read("CREATE FUNCTION " + said + " RETURNS void LANGUAGE sql AS 'none'");
-    const auto found =
-        named ? DropFunctionCommand::Name{named->name, named->signature()}.views_in(*schema) : std::vector<std::string>{};
-    if (!found.empty()) view = schema->find_routine(found.front());
-  }
-  if (view == nullptr || !schema->access || !sql::is_restricted(*schema->access, view->id)) return sqlite3_result_int(context, 1);
-  const sql::Rights rights = rights_in(environment, *schema, role_asked_about(environment, count > 2, arguments[0]));
-  sqlite3_result_int(context, rights.may_execute(view->id) ? 1 : 0);
-}
-
-std::string asked_text(sqlite3_value* value) { return reinterpret_cast<const char*>(sqlite3_value_text(value)); }
-
-/// Whether `holds` for a right in a list such as 'CREATE, USAGE WITH GRANT OPTION'. Its second argument: the option is asked for.
-bool holds_listed(std::string_view list, const std::function<bool(sql::Right, bool)>& holds) {
-  do {
-    std::string_view item = trimmed(take_while(list, [](char c) { return c != ','; }));
-    const std::string_view name = take_while(item, is_ascii_letter);
-    for (const auto& [right, letter] : shown_rights)
-      if (sql::equal_nocase(sql::equal_nocase(name, "TEMP") ? "TEMPORARY" : name, to_string(right)) &&
-          holds(right, !item.empty()))
-        return true;
-  } while (take_prefix(list, ","));
-  return false;
-}
-
-/// The stored name of the relation with this name or oid.
-std::string relation_asked_about(const Environment& environment, const Schema& schema, sqlite3_value* value) {
-  if (sqlite3_value_type(value) == SQLITE_INTEGER) return relation_name(schema, sqlite3_value_int64(value)).value_or("");
-  const std::string text = asked_text(value);
-  const auto [space, name, rest] = WrittenName::of(text);
-  const std::optional path =
-      path_with_temporaries(environment.settings->get("search_path").value_or("public"), environment.user, schema);
-  return rest.empty() ? NameResolver{schema, path}.relation(space, name) : text;
-}
-
-enum class AskedPart : uint8_t { whole, column, any_column };
-
-/// has_table_privilege([user,] table, rights), and the same with a column before the rights.
-template <AskedPart asked>
-void has_privilege(sqlite3_context* context, int count, sqlite3_value** arguments) {
-  const auto& environment = *static_cast<const Environment*>(sqlite3_user_data(context));
-  const int at = count - (asked == AskedPart::column ? 3 : 2);
-  if (at < 0 || std::ranges::count(arguments, arguments + count, SQLITE_NULL, sqlite3_value_type) > 0) return;
-  const auto schema = environment.whole_schema();
-  const sql::Rights rights = rights_in(environment, *schema, role_asked_about(environment, at > 0, arguments[0]));
-  if (rights.everything()) return sqlite3_result_int(context, 1);
-  const std::string name = relation_asked_about(environment, *schema, arguments[at]);
-  const sql::View* const view = schema->find_view(name);
-  const sql::Table* table = schema->find_table(name);
-  uint32_t part = sql::all_columns;
-  if (table == nullptr && view == nullptr) {
-    const auto sequence = sql::find_sequence(*schema, sql::quote_name(name));
-    if (!sequence) return sqlite3_result_int(context, 1);
-    table = sequence->table, part = sql::key_sequence_column;
-  } else if (asked == AskedPart::column && table != nullptr) {
-    if (const sql::Column* const column = table->find_column(asked_text(arguments[at + 1]))) part = column->id;
-  }
-  const uint64_t id = table != nullptr ? table->id : view->id;
-  sqlite3_result_int(context, holds_listed(asked_text(arguments[count - 1]), [&](sql::Right right, bool option) {
-                       if (option) return rights.may_grant(static_cast<sql::Rightset>(right), id, part);
-                       return asked == AskedPart::any_column ? rights.may_some(right, id) : rights.may(right, id, part);
-                     }));
-}
-
-/// The schema with this name or oid; nullopt: one of PostgreSQL's own, or none.
-std::optional<uint64_t> scope_asked_about(const Schema& schema, sqlite3_value* value) {
-  if (sqlite3_value_type(value) != SQLITE_INTEGER) return sql::find_scope(schema, asked_text(value));
-  const int64_t oid = sqlite3_value_int64(value);
-  if (oid == public_namespace) return sql::public_schema;
-  const auto found = std::ranges::find_if(schema.namespaces, [&](const auto& entry) { return oid_of(entry.first) == oid; });
-  return found == schema.namespaces.end() ? std::nullopt : std::optional{found->first};
-}
-
-/// The schema of the database with this name or oid; nullptr: it cannot be opened.
-std::shared_ptr<const Schema> database_asked_about(const Environment& environment, sqlite3_value* value) {
-  const bool is_oid = sqlite3_value_type(value) == SQLITE_INTEGER;
-  std::string name = asked_text(value);
-  for (const auto& [known, oid] : is_oid ? databases_of(environment) : std::map<std::string, int64_t>{})
-    if (oid == sqlite3_value_int64(value)) name = known;
-  return name == environment.database || !environment.committed_schema ? environment.whole_schema()
-                                                                       : environment.committed_schema(name);
-}
-
-/// has_schema_privilege([user,] schema, rights) and has_database_privilege([user,] database, rights).
-template <bool of_database>
-void has_scope_privilege(sqlite3_context* context, int count, sqlite3_value** arguments) {
-  const auto& environment = *static_cast<const Environment*>(sqlite3_user_data(context));
-  if (count < 2 || std::ranges::count(arguments, arguments + count, SQLITE_NULL, sqlite3_value_type) > 0) return;
-  const uint64_t role = role_asked_about(environment, count > 2, arguments[0]);
-  if (role == environment.role && is_superuser(environment)) return sqlite3_result_int(context, 1);
-  const auto schema = of_database ? database_asked_about(environment, arguments[count - 2]) : environment.whole_schema();
-  if (schema == nullptr) return;
-  const auto scope = of_database ? sql::the_database : scope_asked_about(*schema, arguments[count - 2]);
-  const sql::Rights rights = rights_in(environment, *schema, role);
-  sqlite3_result_int(context, holds_listed(asked_text(arguments[count - 1]), [&](sql::Right right, bool option) {
-                       if (!scope) return right == sql::Right::usage;
-                       return option ? rights.may_grant(static_cast<sql::Rightset>(right), *scope) : rights.holds(right, *scope);
-                     }));
 }
 
 /// A row for the whole database also has the rights that its owner and PUBLIC have anyway.
@@ -360,16 +233,7 @@ const Catalogs access_catalogs{
 };
 
 Result<void> add_access_functions(sqlite3* db, Environment* environment) {
-  const auto add = [&](const char* name, int arguments, auto* function) {
-    return sqlite3_create_function(db, name, arguments, SQLITE_UTF8, environment, function, nullptr, nullptr);
-  };
-  int rc = add("acldefault", 2, acl_default) | add("has_column_privilege", -1, has_privilege<AskedPart::column>) |
-           add("has_any_column_privilege", -1, has_privilege<AskedPart::any_column>) |
-           add("has_function_privilege", -1, has_function_privilege) |
-           add("has_schema_privilege", -1, has_scope_privilege<false>) |
-           add("has_database_privilege", -1, has_scope_privilege<true>);
-  for (const char* const name : {"has_table_privilege", "has_sequence_privilege"})
-    rc |= add(name, -1, has_privilege<AskedPart::whole>);
+  const int rc = sqlite3_create_function(db, "acldefault", 2, SQLITE_UTF8, environment, acl_default, nullptr, nullptr);
   return rc == SQLITE_OK ? Result<void>{} : std::unexpected(sql::sqlite_error(db));
 }
 

@@ -1,5 +1,7 @@
 #include "pg/catalog/advisory_locks.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 
@@ -11,11 +13,48 @@ namespace ddb::pg {
 namespace {
 
 constexpr Duration nap_min = std::chrono::milliseconds{5};
+constexpr uint32_t unknown_session = 0;
 constexpr size_t erased_together = 50;
 constexpr Duration nap_max = std::chrono::milliseconds{200};
 
 constexpr std::string_view key_prefix = "advisory_lock/";
-Bytes key_of(const std::string& name) { return Bytes{key_prefix} + name; }
+constexpr std::string_view shared_value = "shared";
+
+bool is_shared_mode(std::string_view name) { return name.ends_with(AdvisoryLocks::shared_suffix); }
+/// The first key of a lock, in either mode.
+Bytes key_of(const std::string& name) { return Bytes{key_prefix} + name.substr(0, name.find('/')); }
+
+env::MetaOp lock_entry(Bytes key, std::string_view value, LeaseId lease = {}) {
+  return {.key = std::move(key), .value = Bytes{value}, .end = {}, .lease = lease};
+}
+env::MetaOp no_lock_entry(Bytes key) { return {.key = std::move(key), .value = {}, .end = {}, .lease = {}}; }
+
+/// The keys of one lock at one revision of the store.
+struct LockHolders {
+  Revision revision{};  // of its first key; zero: there is none
+  std::string sole{};
+  std::map<std::string, Revision> sharers{};
+
+  static Result<LockHolders> read(env::Meta& meta, const Bytes& key) {
+    const auto known = meta.range(key, key + '0');  // which follows '/'
+    if (!known) return std::unexpected(known.error());
+    LockHolders out;
+    for (const env::MetaEntry& entry : known->entries) {
+      if (entry.key == key) out.revision = entry.mod_revision, out.sole = entry.value == shared_value ? "" : entry.value;
+      else if (entry.key[key.size()] == '/') out.sharers[entry.value] = entry.mod_revision;
+    }
+    return out;
+  }
+
+  /// The other sessions that keep `holder` from the lock.
+  std::vector<uint32_t> blockers_of(const std::string& holder, bool shares) const {
+    if (!sole.empty() && sole != holder) return {sql::session_named(sole)};
+    std::vector<uint32_t> out;
+    for (const auto& [other, since] : sharers)
+      if (!shares && other != holder) out.push_back(sql::session_named(other));
+    return out;
+  }
+};
 
 }  // namespace
 
@@ -29,11 +68,17 @@ void AdvisoryLocks::hold(const std::string& name, Held& held, bool until_commit)
 }
 
 Result<bool> AdvisoryLocks::take(const std::string& name, bool until_commit) {
+  const auto others = try_take(name, until_commit);
+  return others ? Result<bool>{others->empty()} : std::unexpected(others.error());
+}
+
+/// Returns the sessions that are in the way; none: it has the lock.
+Result<std::vector<uint32_t>> AdvisoryLocks::try_take(const std::string& name, bool until_commit) {
   if (room_.meta == nullptr) return fail(Code::refused, "there are no advisory locks here");
   const auto lease = room_.lease();
   if (!lease) return std::unexpected(lease.error());
   if (const auto held = held_.find(name); held != held_.end()) {
-    if (held->second.lease == *lease) return hold(name, held->second, until_commit), true;
+    if (held->second.lease == *lease) return hold(name, held->second, until_commit), std::vector<uint32_t>{};
     if (!held->second.by_transaction) held_.erase(held);  // otherwise the commit has to fail, even if this error is caught
     find_oldest();
     Error lost{Code::conflict, "advisory lock " + name + " was lost: the gateway was out of touch for too long",
@@ -42,35 +87,41 @@ Result<bool> AdvisoryLocks::take(const std::string& name, bool until_commit) {
         std::move(lost).with(SqlState::object_not_in_prerequisite_state));  // after 40001, a retry would hide the loss
   }
   const std::string holder = room_.gateway() + "/" + std::to_string(owner_);
-  const auto put =
-      room_.meta->txn({{key_of(name), Revision{}}}, {{.key = key_of(name), .value = Bytes{holder}, .end = {}, .lease = *lease}});
-  if (!put && put.error().code != Code::unknown_outcome) return std::unexpected(put.error());
-  Revision revision = put ? put->revision : Revision{};
-  if (!put) {  // it may have come to pass
-    const auto now = room_.meta->range(key_of(name), {});
+  const bool shares = is_shared_mode(name);
+  const Bytes first = key_of(name), own = shares ? fmt::format("{}{}/{}", key_prefix, name, holder) : first;
+  Revision revision;
+  for (LockHolders holders; revision == Revision{};) {  // at first it takes the lock for free
+    std::vector changes{lock_entry(own, holder, *lease)};
+    if (shares && holders.sole.empty()) changes.push_back(lock_entry(first, shared_value));
+    const auto put = room_.meta->txn({{first, holders.revision}}, std::move(changes));
+    if (!put && put.error().code != Code::unknown_outcome) return std::unexpected(put.error());
+    if (put && put->succeeded) {
+      revision = put->revision;
+      break;
+    }
+    auto now = LockHolders::read(*room_.meta, first);
     if (!now) return std::unexpected(now.error());
-    if (now->entries.empty() || now->entries[0].value != holder) return false;
-    revision = now->entries[0].mod_revision;
-  } else if (!put->succeeded) {
-    return false;
+    holders = *std::move(now);
+    if (auto others = holders.blockers_of(holder, shares); !others.empty()) return others;
+    if (shares && holders.sharers.contains(holder)) revision = holders.sharers.at(holder);  // the write has come to pass
+    if (!shares && holders.sole == holder) revision = holders.revision;
+    if (!put && revision == Revision{}) return std::vector{unknown_session};  // the caller decides whether to ask again
   }
   if (held_.empty()) oldest_ = *lease;
-  hold(name, held_.try_emplace(name, Held{.revision = revision, .lease = *lease}).first->second, until_commit);
-  return true;
+  hold(name, held_.try_emplace(name, Held{.revision = revision, .lease = *lease, .key = own}).first->second, until_commit);
+  return std::vector<uint32_t>{};
 }
 
 Result<void> AdvisoryLocks::wait_for(const std::string& name, bool until_commit, std::optional<Duration> patience) {
   const auto is_blocked = [&]() -> Result<bool> {
-    const auto taken = take(name, until_commit);
-    if (!taken) return std::unexpected(taken.error());
-    if (*taken) return false;
-    const auto holder = room_.meta->range(key_of(name), {});
-    if (!holder) return std::unexpected(holder.error());
-    if (!holder->entries.empty()) awaited_ = Taken{name, sql::session_named(holder->entries[0].value)};
-    return true;
+    auto others = try_take(name, until_commit);
+    if (!others) return std::unexpected(others.error());
+    waited_out_ = *std::move(others);
+    if (!waited_out_.empty()) awaited_ = Taken{name, waited_out_.front()};
+    return !waited_out_.empty();
   };
   auto waited = wait_while(is_blocked, patience);
-  awaited_.reset();
+  awaited_.reset(), waited_out_.clear();
   return waited;
 }
 
@@ -114,8 +165,11 @@ Result<std::vector<AdvisoryLocks::Taken>> AdvisoryLocks::all_taken() const {
   constexpr std::string_view behind = "advisory_lock0";  // '0' follows '/'
   const auto known = room_.meta->range(key_prefix, behind);
   if (!known) return std::unexpected(known.error());
-  for (const env::MetaEntry& entry : known->entries)
-    out.push_back({.name = entry.key.substr(key_prefix.size()), .owner = sql::session_named(entry.value)});
+  for (const env::MetaEntry& entry : known->entries) {
+    std::string name = entry.key.substr(key_prefix.size());
+    if (const size_t slash = name.find('/'); slash != name.npos) name.resize(slash + shared_suffix.size());
+    if (entry.value != shared_value) out.push_back({.name = std::move(name), .owner = sql::session_named(entry.value)});
+  }
   return out;
 }
 
@@ -137,9 +191,14 @@ Result<void> AdvisoryLocks::yield() {
 /// Whoever has it by now, if the lease has run out, keeps it: then it is false.
 Result<bool> AdvisoryLocks::erase(std::map<std::string, Held>::iterator lock) {
   DDB_ASSERT(lock->second.is_unused());
-  const Bytes key = key_of(lock->first);
-  const auto done = room_.meta->txn({{key, lock->second.revision}}, {{.key = key, .value = {}, .end = {}, .lease = {}}});
+  const Bytes key = lock->second.key, first = key_of(lock->first);
+  const bool stays_shared = held_.contains(lock->first + std::string{shared_suffix});
+  const auto done =
+      room_.meta->txn({{key, lock->second.revision}}, {stays_shared ? lock_entry(key, shared_value) : no_lock_entry(key)});
   held_.erase(lock);
+  if (key != first)  // the last to share a lock removes its first key
+    if (const auto left = LockHolders::read(*room_.meta, first); left && left->sole.empty() && left->sharers.empty())
+      (void)room_.meta->txn({{first, left->revision}}, {no_lock_entry(first)});
   if (!done || !done->succeeded) find_oldest();
   return done ? Result<bool>{done->succeeded} : std::unexpected(done.error());
 }
@@ -164,18 +223,19 @@ Result<bool> AdvisoryLocks::has_lost() {
   return lost > 0 || (tables_.lease() && tables_.lease() != *now);
 }
 
-/// Erases the unused ones, as many as one request takes. Where one was lost none is erased.
+/// Erases the unused ones that it does not share, as many as one request takes. Where one was lost none is erased.
 void AdvisoryLocks::erase_together() {
   std::vector<std::map<std::string, Held>::iterator> ending;
   for (auto lock = held_.begin(); lock != held_.end(); ++lock)
-    if (lock->second.is_unused()) ending.push_back(lock);
+    if (lock->second.is_unused() && !is_shared_mode(lock->first) && !held_.contains(lock->first + std::string{shared_suffix}))
+      ending.push_back(lock);
   for (size_t first = 0; ending.size() > 1 && first < ending.size(); first += erased_together) {
     std::vector<env::MetaCompare> there;
     std::vector<env::MetaOp> changes;
     const auto some = std::span{ending}.subspan(first, std::min(erased_together, ending.size() - first));
     for (const auto& lock : some) {
       there.push_back({key_of(lock->first), lock->second.revision});
-      changes.push_back({.key = key_of(lock->first), .value = {}, .end = {}, .lease = {}});
+      changes.push_back(no_lock_entry(lock->second.key));
     }
     const auto done = room_.meta->txn(there, changes);
     if (!done || !done->succeeded) return;

@@ -1,4 +1,11 @@
-// Advisory locks: numbers that one session at a time may have, on whichever gateway. Migrations keep each other out by them.
+// Advisory locks: numbers that one session has alone, or several share, on whichever gateways. Migrations keep each other out by them.
+//
+//   metadata key                            value
+//   advisory_lock/<name>                    its holder, under that one's lease; or "shared", without a lease
+//   advisory_lock/<name>/shared/<holder>    that holder, under its lease
+//
+// Each taker compares and writes the first key, so a free lock costs one request. "shared" may outlast a gateway that dies, and counts
+// only while there are keys below it.
 #pragma once
 
 #include <algorithm>
@@ -8,6 +15,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -24,6 +32,9 @@ namespace ddb::pg {
 /// or asks for one of them.
 class AdvisoryLocks {
  public:
+  /// Behind the name of a lock, in all calls, this means its shared mode.
+  static constexpr std::string_view shared_suffix = "/shared";
+
   struct Taken {
     std::string name;
     uint32_t owner = 0;  // of the session, whichever gateway it is on
@@ -68,9 +79,7 @@ class AdvisoryLocks {
   /// The advisory lock that it waits for; nullopt: none.
   const std::optional<Taken>& awaited() const { return awaited_; }
   /// The sessions that it waits for, at an advisory lock, in LOCK TABLE or in wait_out().
-  std::vector<uint32_t> blockers() const {
-    return awaited_ ? std::vector{awaited_->owner} : waited_out_.empty() ? tables_.blockers() : waited_out_;
-  }
+  std::vector<uint32_t> blockers() const { return waited_out_.empty() ? tables_.blockers() : waited_out_; }
 
   /// How often it holds locks that outlast transactions.
   uint64_t lasting() const;
@@ -101,11 +110,13 @@ class AdvisoryLocks {
     bool by_transaction = false;
     Revision revision;
     LeaseId lease;
+    Bytes key;
 
     bool is_unused() const { return by_session == 0 && !by_transaction; }
   };
   bool holds_any() const { return holds_rows_ || lease(); }
   void hold(const std::string& name, Held& held, bool until_commit);
+  Result<std::vector<uint32_t>> try_take(const std::string& name, bool until_commit);
   Result<void> erase_unused();
   Result<void> wait_while(const std::function<Result<bool>()>& is_blocked, std::optional<Duration> patience);
   void erase_together();

@@ -8,10 +8,12 @@
 #include "pg/catalog/domain_columns.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/define/shown_default.hpp"
+#include "pg/translate/qualified_names.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/row/query.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {
@@ -46,6 +48,9 @@ std::vector<Attribute> attributes_of(const sql::View& view, const sql::Schema& s
                    .of_view = true});
   if (stepped != SQLITE_DONE || out.empty()) note_failed_description(rows);
   if (out.empty() || has_no_columns(out)) return {};
+  for (size_t i = 0; i < out.size(); ++i)
+    if (const std::string_view value = sql::query_of(view).options.default_at(i); !value.empty())
+      out[i].default_sql = shown_definition(value, schema);
   const auto describe = [&rows](const std::string& sql) -> SqlResult<std::vector<sql::ColumnInfo>> {
     const auto planned = sql::Query::prepare(rows.db, sql);
     if (!planned) note_failed_description(rows);
@@ -60,7 +65,11 @@ std::vector<Attribute> attributes_of(const sql::View& view, const sql::Schema& s
   const auto read = read_query({.text = "SELECT * FROM " + sql::quote_name(view.name), .schema = schema, .describe = describe});
   for (size_t i = 0; read && read->columns.size() == out.size() && i < out.size(); ++i)
     if (const Kind& kind = read->columns[i].kind; kind.type != oid::unknown)
-      out[i].type = {.oid = kind.type, .modifier = kind.modifier, .exact = kind.exact, .domain = kind.domain};
+      out[i].type = {.oid = kind.type,
+                     .modifier = kind.modifier,
+                     .exact = kind.exact,
+                     .collation = queries::chosen_collation(kind),
+                     .domain = kind.domain};
   return out;
 }
 

@@ -13,6 +13,7 @@
 #include "pg/translate/domain.hpp"
 #include "pg/translate/expression_words.hpp"
 #include "pg/translate/qualified_names.hpp"
+#include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/defaults.hpp"
@@ -55,6 +56,8 @@ std::string key_text(const IndexView& index, size_t position, Parentheses parent
   const bool down = std::exchange(key.descending, false);
   std::string out = column_text(*index.table, key, parentheses);
   const auto said = position < index.words.columns.size() ? index.words.columns[position] : sql::IndexWords::Column{};
+  if (const sql::Schema none; !said.collation.empty())
+    out += " COLLATE " + shown_collation(index.schema != nullptr ? *index.schema : none, said.collation);
   if (!said.operator_class.empty()) {
     const uint32_t type = type_of_key(index, position).oid;
     const int64_t named = operator_class_named(index.method(), said.operator_class);
@@ -244,7 +247,7 @@ std::vector<IndexView> indexes_of(const sql::Table& table) {
                    .oid = oid_of(index.id),
                    .name = std::move(name),
                    .unique = index.unique || deferrable,
-                   .primary = false,
+                   .primary = declared.uniqueness.primary && table.primary_key.empty(),
                    .constraint = index.identity.kind == sql::ObjectKind::constraint,
                    .deferrable = deferrable,
                    .deferred = declared.is_deferred(),
@@ -263,7 +266,7 @@ std::optional<IndexView> find_index(const sql::Schema& schema, int64_t oid) {
   const sql::Table* const table = table_of_oid(schema, oid);
   if (table == nullptr || oid_of(table->id) == oid) return std::nullopt;
   for (IndexView& index : indexes_of(*table))
-    if (index.oid == oid) return std::move(index);
+    if (index.schema = &schema; index.oid == oid) return std::move(index);
   return std::nullopt;
 }
 
@@ -283,12 +286,15 @@ std::string index_body(const IndexView& index, Parentheses parentheses) {
 
 DeclaredType type_of_key(const IndexView& index, size_t position) {
   const sql::Column* const column = index.table->column(index.columns[position].column);
-  const DeclaredType type = column == nullptr ? DeclaredType{} : declared_type(declaration_of(*index.table, *column));
+  DeclaredType type = column == nullptr ? DeclaredType{} : declared_type(declaration_of(*index.table, *column));
   const std::string declared = position < index.words.columns.size() ? index.words.columns[position].operator_class : "";
   if (declared == "tsvector_ops") return {oid::tsvector};
   if (column == nullptr && declared == "jsonb_ops") return {oid::jsonb};
   if (column == nullptr && declared == "array_ops") return {oid::text_array};
-  return type.oid == oid::unknown ? DeclaredType{oid::text, -1} : type;
+  if (type.oid == oid::unknown) type.oid = oid::text;
+  if (const std::string own = position < index.words.columns.size() ? index.words.columns[position].collation : ""; !own.empty())
+    type.collation = own == "default" ? "" : own, type.ascii_collation = {};
+  return type;
 }
 
 std::string index_condition(const IndexView& index, Parentheses parentheses) {

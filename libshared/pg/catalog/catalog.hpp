@@ -65,7 +65,8 @@ struct IndexView {
   sql::IndexWords words = {};
   std::vector<std::string> excludes = {};  // of an EXCLUDE: the operator of each of its own columns
   std::string comment = {};
-  bool equal_nulls = false;  // NULLS NOT DISTINCT
+  const sql::Schema* schema = nullptr;  // has the names of the collations that users have created
+  bool equal_nulls = false;             // NULLS NOT DISTINCT
 
   std::string method() const { return words.method.empty() ? "btree" : words.method; }
 };
@@ -135,7 +136,7 @@ std::optional<int64_t> relation_number(const sql::Schema& schema, std::string_vi
 /// The tables and views that a view uses, by their oids.
 std::map<int64_t, std::string> relations_named_in(const sql::View& view, const sql::Schema& schema);
 
-/// Adds acldefault(), who may do what with an object of which nobody has said it, and has_table_privilege() and its like.
+/// Adds acldefault(), who may do what with an object of which nobody has said it.
 /// `environment` must outlive the connection.
 Result<void> add_access_functions(sqlite3* db, Environment* environment);
 /// Roles and rights (access.cpp).

@@ -32,9 +32,10 @@ Result<std::shared_ptr<const sql::ListRows>> ancestor_rows(const sql::Schema& sc
   sql::ListRows rows;
   for (const auto& [id, table] : schema.tables) {
     const auto partition = Partition::find(schema, table.name);
-    const sql::Table* const parent = partition ? schema.find_table(partition->parent) : nullptr;
     if (partition || PartitionKey::of(table)) rows.push_back({oid_of(id), oid_of(id)});
-    if (parent != nullptr) rows.push_back({oid_of(parent->id), oid_of(id)});
+    if (!partition) continue;
+    for (const Partition& above : ancestors_of(schema, *partition)) rows.push_back({oid_of(above.id), oid_of(id)});
+    if (const sql::Table* const root = schema.find_table(partition->root)) rows.push_back({oid_of(root->id), oid_of(id)});
   }
   return sql::list_of(std::move(rows));
 }
@@ -43,11 +44,17 @@ Result<std::shared_ptr<const sql::ListRows>> ancestor_rows(const sql::Schema& sc
 Result<std::shared_ptr<const sql::ListRows>> tree_rows(const sql::Schema& schema) {
   sql::ListRows rows;
   for (const auto& [id, table] : schema.tables) {
-    if (!PartitionKey::of(table)) continue;
-    rows.push_back({oid_of(id), {}, int64_t{0}, int64_t{0}, oid_of(id)});
-    for (const Partition& one : partitions_of(schema, table.name))
-      for (const uint64_t top : {id, one.id})
-        rows.push_back({oid_of(one.id), oid_of(id), int64_t{1}, int64_t{top == id}, oid_of(top)});
+    const auto top = Partition::find(schema, table.name);
+    if (!top && !PartitionKey::of(table)) continue;
+    std::vector<Partition> all = PartitionKey::of(table) ? partitions_of(schema, table.name) : std::vector<Partition>{};
+    if (top) all.insert(all.begin(), *top);
+    else rows.push_back({oid_of(id), {}, int64_t{0}, int64_t{0}, oid_of(id)});
+    for (const Partition& one : all) {
+      const sql::Table *const own = schema.find_table(one.name), *const parent = schema.find_table(parent_of(schema, one));
+      if (own == nullptr || parent == nullptr) continue;
+      rows.push_back({oid_of(one.id), oid_of(parent->id), int64_t{!PartitionKey::of(*own)},
+                      static_cast<int64_t>(one.depth - (top ? top->depth : 0)), oid_of(id)});
+    }
   }
   return sql::list_of(std::move(rows));
 }

@@ -4,7 +4,10 @@
 #include "pg/catalog/operator_classes.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/define/refusals.hpp"
+#include "pg/define/shown_expression.hpp"
 #include "pg/type/letters.hpp"
+#include "pg/type/list_text.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/schema_text/row_security.hpp"
 
@@ -18,7 +21,7 @@ using namespace catalog;
 void pg_inherits(Rows& out, const Schema& schema) {
   for (const auto& [id, table] : schema.tables) {
     const auto partition = Partition::find(schema, table.name);
-    const sql::Table* const parent = partition ? schema.find_table(partition->parent) : nullptr;
+    const sql::Table* const parent = partition ? schema.find_table(parent_of(schema, *partition)) : nullptr;
     if (parent == nullptr) continue;
     out.add({oid_of(id), oid_of(parent->id), 1, false});
     for (const IndexView& part : indexes_of(table))
@@ -30,19 +33,24 @@ void pg_inherits(Rows& out, const Schema& schema) {
 
 void pg_partitioned_table(Rows& out, const Schema& schema) {
   for (const auto& [id, table] : schema.tables) {
-    const auto all = Partitioning::of(schema, table.name);
-    if (!all) continue;
+    const auto key = PartitionKey::of(table);
+    if (!key) continue;
+    const auto kinds = define::caught([&, &of = table] { return key->kinds(schema, of); });
     std::vector<int64_t> positions, classes, collations;
-    for (const std::string& name : all->key().columns) {
-      const sql::Column& column = *table.find_column(name);
-      const DeclaredType type = declared_type(declaration_of(table, column));
-      positions.push_back(table.position(column.id) + 1);
-      classes.push_back(operator_class_of(type.oid, "btree"));
-      collations.push_back(collation_number_of(type));
+    std::string expressions;
+    for (const PartitionKey::Part& part : key->parts) {
+      const sql::Column* const column = table.find_column(part.column);
+      const Kind kind = kinds ? kinds->at(positions.size()) : Kind{};
+      if (column == nullptr) append(expressions, shown_expression(part.sql, table));
+      positions.push_back(column == nullptr ? 0 : table.position(column->id) + 1);
+      classes.push_back(operator_class_of(kind.type, key->strategy == PartitionKey::Strategy::hash ? "hash" : "btree"));
+      collations.push_back(
+          collation_number_of({.oid = kind.type, .collation = kind.collation, .ascii_collation = kind.ascii_case ? "C" : ""}));
     }
-    const Partition* const rest = all->default_partition();
-    out.add({oid_of(id), all->key().list ? "l" : "r", positions.size(), rest == nullptr ? 0 : oid_of(rest->id),
-             vector_text(positions), vector_text(classes), vector_text(collations)});
+    const std::vector<Partition> children = children_of(schema, table.name);
+    const auto rest = std::ranges::find_if(children, &Partition::is_default);
+    out.add({oid_of(id), key->strategy_name().substr(0, 1), positions.size(), rest == children.end() ? 0 : oid_of(rest->id),
+             vector_text(positions), vector_text(classes), vector_text(collations), or_null(expressions)});
   }
 }
 

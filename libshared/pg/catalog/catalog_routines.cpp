@@ -7,6 +7,7 @@
 
 #include "pg/catalog/information_types.hpp"
 #include "pg/catalog/values.hpp"
+#include "pg/define/partition_table.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/type_rules.hpp"
 #include "pg/translate/routine.hpp"
@@ -31,7 +32,10 @@ uint32_t type_number(const Schema& schema, std::string_view name) {
   if (name == "trigger" || name == "void") return name == "void" ? 2278 : trigger_type;
   if (name.empty() || name == "record") return oid::record;
   const uint32_t own = type_of_cast(name);
-  return own != oid::unknown ? own : type_written(schema, name.starts_with("public.") ? name.substr(7) : name).oid;
+  if (own != oid::unknown) return own;
+  if (name.starts_with("public.")) name.remove_prefix(std::string_view{"public."}.size());
+  const sql::View* const view = schema.find_view(sql::unquote(name));
+  return view != nullptr ? type_of_composite(view->name) : type_written(schema, name).oid;
 }
 
 std::string qualified(const Schema& schema, std::string_view name) { return shown_place(place_of(schema, name), true); }
@@ -265,7 +269,13 @@ void pg_trigger(Rows& out, const Schema& schema) {
     out.add("oid, tgrelid, tgname, tgfoid",
             {oid_of(stored->id), table == nullptr ? 0 : oid_of(table->id), said.name, view == nullptr ? 0 : oid_of(view->id)});
     out.set("tgtype, tgenabled, tgnargs, tgattr, tgargs",
-            {trigger_bits(said), descriptor_of(*stored).is_disabled ? "D" : "O", said.arguments.size(), "", ""});
+            {trigger_bits(said), "ODRA"[static_cast<size_t>(descriptor_of(*stored).marks.state_in(stored->table))],
+             said.arguments.size(), "", ""});
+    out.set("tgdeferrable, tginitdeferred", {said.deferrable, said.deferred});
+    if (const sql::View* const on = schema.find_view(stored->table)) out.set("tgrelid", {oid_of(on->id)});
+    if (const auto partition = is_inherited(stored->id) ? Partition::find(schema, stored->table) : std::nullopt)
+      for (const sql::Trigger* const above : schema.triggers_of(parent_of(schema, *partition)))
+        if (above->name == stored->name) out.set("tgparentid", {oid_of(above->id)});
     out.set("tgoldtable, tgnewtable", {or_null(said.old_table), or_null(said.new_table)});
   }
 }
@@ -315,8 +325,12 @@ std::string trigger_text_of(const Schema& schema, int64_t oid, Parentheses paren
   if (!said) return {};
   const std::string events = fmt::format("{}", fmt::join(said->events, " OR "));
   const bool bare = parentheses != Parentheses::all && found->second.identity.schema == "public";
-  return "CREATE TRIGGER " + shown_identifier(said->name) + " " + said->timing + " " + events + " ON " +
-         shown_place(place_of(schema, found->second.table), !bare) + (said->has_transitions() ? " REFERENCING" : "") +
+  const std::string deferral = !said->deferrable ? ""
+                               : said->deferred  ? " DEFERRABLE INITIALLY DEFERRED"
+                                                 : " DEFERRABLE INITIALLY IMMEDIATE";
+  return (said->deferrable ? "CREATE CONSTRAINT TRIGGER " : "CREATE TRIGGER ") + shown_identifier(said->name) + " " +
+         said->timing + " " + events + " ON " + shown_place(place_of(schema, found->second.table), !bare) + deferral +
+         (said->has_transitions() ? " REFERENCING" : "") +
          (said->old_table.empty() ? "" : " OLD TABLE AS " + shown_identifier(said->old_table)) +
          (said->new_table.empty() ? "" : " NEW TABLE AS " + shown_identifier(said->new_table)) +
          (said->each_row ? " FOR EACH ROW " : " FOR EACH STATEMENT ") +

@@ -10,7 +10,9 @@
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/define/row_types.hpp"
 #include "pg/depend/dependencies.hpp"
+#include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/extensions.hpp"
@@ -30,17 +32,27 @@ constexpr const char* public_access = "{pg_database_owner=UC/pg_database_owner,=
 constexpr int64_t heap = 2;
 constexpr int64_t other_databases = 15'000;
 constexpr int64_t oid_of_class = 1259, oid_of_attrdef = 2604, oid_of_namespace = 2615, oid_of_rewrite = 2618;
-constexpr int64_t oid_of_type = 1247, oid_of_proc = 1255, oid_of_constraint = 2606;
+constexpr int64_t oid_of_collation = 3456, oid_of_type = 1247, oid_of_proc = 1255, oid_of_constraint = 2606;
 constexpr int64_t rule_oids = int64_t{1} << 28;  // of views
 
 /// Years before 1 and after 9999 are without their rank.
 std::string shown_bound(const Partition& partition) {
-  std::string out = partition.words;
-  const PartitionBound bound = partition.bound();
+  std::string out = partition.bound;
+  const PartitionBound bound = partition.values();
   for (const auto* values : {&bound.listed, &bound.from, &bound.to})
     for (const PartitionBound::Value& value : *values)
       if (const size_t at = out.find(value.text); at != out.npos && timestamp_number(value.text))
         out.erase(at, value.text.size() - without_rank(value.text).size());
+  return out;
+}
+
+Array shown_view_options(const Schema& schema, uint64_t id) {
+  Array out;
+  if (!schema.views.contains(id)) return out;
+  const sql::ViewOptions& options = sql::query_of(schema.views.at(id)).options;
+  if (schema.access && schema.access->is_invoker_view(id)) out.emplace_back("security_invoker=true");
+  if (options.barrier) out.emplace_back(*options.barrier ? "security_barrier=true" : "security_barrier=false");
+  if (!options.check_word().empty()) out.emplace_back(std::string{"check_option="}.append(options.check_word()));
   return out;
 }
 
@@ -54,7 +66,7 @@ void pg_class(Rows& out, const Schema& schema) {
   };
   const auto set_rights = [&](uint64_t id, uint32_t part = sql::all_columns) {
     out.set("relowner, relacl", {owner_oid(schema, id), shown_access(out.environment, schema, id, part)});
-    if (schema.access && schema.access->is_invoker_view(id)) out.set("reloptions", {"{security_invoker=true}"});
+    if (const Array options = shown_view_options(schema, id); !options.empty()) out.set("reloptions", {options});
   };
   for (const SequenceView& sequence : sequences_in(schema)) {
     add(sequence.oid, sequence.name, sequence.name, "S", 3);
@@ -75,6 +87,9 @@ void pg_class(Rows& out, const Schema& schema) {
     add(oid_of(id), table.name, table.name, find_query(schema, table.name) == nullptr ? "r" : "m",
         has_no_columns(table.columns) ? 0 : table.columns.size());
     set_rights(id);
+    const sql::SchemaObject* const row_type = define::row_type_of(schema, table);
+    out.set("relispopulated, reloftype",
+            {descriptor_of(table).is_populated, row_type == nullptr ? 0 : type_of_composite(row_type->name)});
     const auto [enabled, forced] = sql::RowSecurity::of(schema, table.name);
     out.set("reltype, relam, relhasindex, relchecks",
             {type_of_composite(table.name), heap, !indexes.empty(), checked.count(&table)});
@@ -89,14 +104,19 @@ void pg_class(Rows& out, const Schema& schema) {
       out.set("relam, reloptions", {method_named(index.method()), only_if(!options.empty(), options)});
     }
   }
-  for (const auto& [id, view] : schema.views)
-    if (is_relation(view)) add(oid_of(id), view.name, view.name, "v", 0), set_rights(id);
+  for (const auto& [id, view] : schema.views) {
+    if (!is_relation(view)) continue;
+    add(oid_of(id), view.name, view.name, "v", sql::query_of(view).results.size());
+    out.set("reltype", {type_of_composite(view.name)});
+    set_rights(id);
+  }
   for (const auto& [id, view] : schema.types)
     if (const auto type = Composite::of(view))
       add(oid_of(id), view.name, view.name, "c", type->attributes.size()), out.set("reltype", {type->type()});
   for (const SystemRelation& one : system_relations()) {
     add(one.oid, one.name, "", one.view ? "v" : "r", one.columns.size());
     out.set("relnamespace", {one.schema == "pg_catalog" ? catalog_namespace : information_namespace});
+    out.set("reltype", {row_type_number(one)});
     if (!one.view) out.set("relam, relhasindex", {heap, true});
   }
 }
@@ -163,11 +183,13 @@ void pg_attribute(Rows& out, const Schema& schema) {
     out.set("attbyval, attalign, attstorage, attcompression", {is_by_value(type.size), "i", storage_of(a.type.oid), ""});
     out.set("attnotnull, atthasdef, attislocal", {a.not_null, !a.default_sql.empty() || !a.generated.empty(), true});
     out.set("attidentity", {a.identity == sql::Identity::none ? "" : a.identity == sql::Identity::always ? "a" : "d"});
-    out.set("attgenerated, attcollation", {a.generated.empty() ? "" : "s", collation_number_of(a.type)});
+    out.set("attgenerated, attcollation", {a.generated.empty() ? "" : "s", collation_number_of(a.type, &schema)});
   };
   for (const Attribute& a : attributes_in(schema, out)) {
     add(a);
     const sql::Table* const table = a.of_view ? nullptr : schema.find_table(a.relation_name);
+    if (const sql::View* const view = a.of_view ? schema.find_view(a.relation_name) : nullptr)
+      out.set("attacl", {shown_access(out.environment, schema, view->id, static_cast<uint32_t>(a.position))});
     if (table == nullptr) continue;
     const sql::Column& column = table->columns.at(static_cast<size_t>(a.position) - 1);
     const Array options = Partition::find(schema, table->name) ? Array{} : column_options(schema, *table, column);
@@ -186,7 +208,7 @@ void pg_attribute(Rows& out, const Schema& schema) {
         const DeclaredType type = type_of_key(index, i);
         const uint32_t kept = i < index.keys ? kept_type(type.oid, class_of_key(index, i)) : type.oid;
         add({index.oid, {}, names[i], kept == type.oid ? type : DeclaredType{kept, -1}, static_cast<int64_t>(i) + 1});
-        out.set("attcollation", {i < index.keys ? collation_number_of(type) : 0});
+        out.set("attcollation", {i < index.keys ? collation_number_of(type, &schema) : 0});
       }
     }
   }
@@ -215,7 +237,7 @@ void pg_index(Rows& out, const Schema& schema) {
         if (i >= index.keys) continue;
         const bool nulls_otherwise = i < index.words.columns.size() && index.words.columns[i].nulls_otherwise;
         options.push_back((part.descending ? 1 : 0) + (part.descending != nulls_otherwise ? 2 : 0));
-        collations.push_back(collation_number_of({type_of_key(index, i).oid}));
+        collations.push_back(collation_number_of(type_of_key(index, i), &schema));
         classes.push_back(class_of_key(index, i));
         if (!part.expression.empty()) expressions += (expressions.empty() ? "" : ", ") + shown_expression(part.expression, table);
       }
@@ -255,6 +277,7 @@ std::optional<ObjectAddress> address_of(const Schema& schema, const std::string&
   if (view == nullptr) return std::nullopt;
   if (const auto made = made_type(schema, object)) return ObjectAddress{oid_of_type, made->type, 0};
   const sql::ObjectKind kind = view->kind();
+  if (kind == sql::ObjectKind::collation) return ObjectAddress{oid_of_collation, oid_of(view->id), 0};
   return ObjectAddress{kind == sql::ObjectKind::routine  ? oid_of_proc
                        : kind == sql::ObjectKind::domain ? oid_of_type
                        : kind == sql::ObjectKind::schema ? oid_of_namespace
@@ -270,6 +293,7 @@ void pg_description(Rows& out, const Schema& schema) {
         out.add({oid_of(id), oid_of_class, position, said});
     for (const IndexView& index : indexes_of(table))
       if (!index.comment.empty()) out.add({index.oid, oid_of_class, 0, index.comment});
+    for (const auto& [oid, said] : constraint_comments(schema, table)) out.add({oid, oid_of_constraint, 0, said});
     if (table.rowid_alias != 0 && !sql::key_sequence_of(table).comment.empty())
       out.add({oid_of(id) + sequence_oids, oid_of_class, 0, sql::key_sequence_of(table).comment});
   }
@@ -377,13 +401,19 @@ void pg_extension(Rows& out, const Schema& schema) {
           {one.oid, one.name, owner, one.is_in_public() ? public_namespace : catalog_namespace, !one.is_language(), one.version});
 }
 
-/// Each database stores its own owner, so only that of the present one is known. pg_dump asks for no other.
+/// Each database stores its owner and locale, so only those of the present one are known. pg_dump asks for no other.
 void pg_database(Rows& out, const Schema& schema) {
   const uint64_t role = schema.access ? sql::database_owner(*schema.access) : sql::everybody;
   const int64_t own = roles_of(out.environment).find(role) != nullptr ? role_oid(role) : owner;
   for (const auto& [name, oid] : databases_of(out.environment)) {
     out.add(
         {oid, name, name == out.environment.database ? own : owner, 6, "c", false, true, -1, 0, 1, 1663, "C.UTF-8", "C.UTF-8"});
+    if (const auto* const locale = name == out.environment.database ? default_collation(schema) : nullptr) {
+      out.set("datcollate, datctype", {locale->lc_collate, locale->lc_ctype});
+      if (!sql::LanguageName::parse(locale->order).value().is_libc)
+        out.set("datlocprovider, daticulocale", {"i", locale->icu_locale});
+      if (sorts_by_language(locale->order)) out.set("datcollversion", {built_collation_version(schema)});
+    }
     if (name == out.environment.database) out.set("datacl", {shown_scope_access(out.environment, schema, sql::the_database)});
   }
 }
@@ -404,6 +434,9 @@ std::map<int64_t, std::string> relations_named_in(const sql::View& view, const S
 
 std::string object_description(const sql::Schema& schema, std::string_view catalog, int64_t oid) {
   const SystemRelation* const relation = find_system_relation(catalog);
+  if (catalog == "pg_constraint")
+    for (const auto& [id, table] : schema.tables)
+      if (const auto comments = constraint_comments(schema, table); comments.contains(oid)) return comments.at(oid);
   const sql::Table* const keyed = catalog.empty() || catalog == "pg_class" ? table_of_oid(schema, oid) : nullptr;
   if (keyed != nullptr && oid == oid_of(keyed->id) + sequence_oids) return sql::key_sequence_of(*keyed).comment;
   for (const auto& [id, view] : schema.objects()) {

@@ -8,6 +8,7 @@
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/range.hpp"
+#include "pg/type/system_relations.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/tsearch/config.hpp"
 
@@ -61,15 +62,19 @@ std::vector<TypeRow> built_in_types() {
     TypeRow& row =
         out.emplace_back(type.oid, std::string{type.name}, std::string{type.name} + (is_underscored(type.oid) ? "_" : ""));
     if (is_range(type.oid)) row.stem = "range_", row.kind = 'r';
+    if (is_multirange(type.oid)) row.stem = "multirange_", row.kind = 'm';
     if (type.oid == oid::record) row.kind = 'p';
     if (type.element != oid::unknown && type.oid != oid::int2vector && type.oid != oid::oidvector) row.stem = "array_";
     row.category = type.category, row.size = type.size, row.element = type.oid == oid::name ? oid::character : type.element;
     if (const Type& array = array_type_of(type.oid); array.element == type.oid) row.array = array.oid;
   }
+  // No value has these, but pg_attribute and pg_proc name them.
+  out.push_back({24, "regproc", "regproc", 'b', 'N', 4});
+  out.push_back({2278, "void", "void_", 'p', 'P', 4});
   return out;
 }
 
-/// Those of CREATE TYPE, those of tables' rows, and the arrays of both.
+/// Those of CREATE TYPE, those of the rows of tables and views, and the arrays of both.
 std::vector<TypeRow> made_types(const Schema& schema) {
   std::vector<TypeRow> out;
   const auto add = [&](uint64_t id, const std::string& stored, uint32_t type) {
@@ -88,12 +93,17 @@ std::vector<TypeRow> made_types(const Schema& schema) {
       add(id, view.name, made->type);
   for (const auto& [id, table] : schema.tables)
     if (!sql::Sequence::of(table)) add(id, table.name, type_of_composite(table.name));
+  for (const auto& [id, view] : schema.views)
+    if (is_relation(view)) add(id, view.name, type_of_composite(view.name));
   return out;
 }
 
 void pg_type(Rows& out, const Schema& schema) {
   std::vector<TypeRow> all = made_types(schema);
   std::ranges::move(built_in_types(), std::back_inserter(all));
+  for (const SystemRelation& one : system_relations())
+    all.push_back({row_type_number(one), std::string{one.name}, "record_", 'c', 'C', -1, 0, 0,
+                   one.schema == "pg_catalog" ? catalog_namespace : information_namespace, one.oid});
   for (const TypeRow& one : all) add_type(out, one);
   for (const DomainView& domain : domains_in(schema)) {
     const auto below = std::ranges::find(all, domain.type.oid, &TypeRow::oid);
@@ -102,6 +112,7 @@ void pg_type(Rows& out, const Schema& schema) {
     out.set("oid, typname, typnamespace", {domain.oid, place_of(schema, domain.name).name, namespace_oid(schema, domain.name)});
     out.set("typowner", {owner_oid(schema, schema.find_type(domain.name)->id)});
     out.set("typtype, typrelid, typelem, typarray, typnotnull", {"d", 0, 0, domain.oid + domain_array_oids, domain.not_null});
+    out.set("typcollation", {collation_number_of(domain.type, &schema)});
     out.set("typbasetype, typtypmod", {domain.base, domain.base == domain.type.oid ? domain.type.modifier : -1});
     out.set("typdefaultbin, typdefault", {or_null(domain.default_sql), or_null(domain.default_sql)});
     add_type(out, {oid::text_array, "_" + std::string{place_of(schema, domain.name).name}, "array_", 'b', 'A', -1});
@@ -114,7 +125,8 @@ void pg_type(Rows& out, const Schema& schema) {
 void pg_range(Rows& out, const Schema& schema) {
   const auto add = [&](uint32_t type) {
     const uint32_t element = element_of_range(type);
-    out.add({type, element, null, collation_number_of({element}), operator_class_of(element), "-", "-"});
+    out.add({type, element, is_made_range(type) ? std::nullopt : std::optional<int64_t>{multirange_of(type)},
+             collation_number_of({element}), operator_class_of(element), "-", "-"});
   };
   for (const Type& type : types())
     if (is_range(type.oid)) add(type.oid);

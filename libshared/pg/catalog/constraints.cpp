@@ -57,6 +57,7 @@ ConstraintView view_of(const sql::ForeignKey& key, bool says_full, const sql::Sc
   if (full) text += " MATCH FULL";
   if (key.on_update != KeyAction::no_action) text += " ON UPDATE " + std::string{words_of(key.on_update)};
   if (key.on_delete != KeyAction::no_action) text += " ON DELETE " + std::string{words_of(key.on_delete)};
+  if (!key.set_on_delete.empty()) text += " (" + column_names(*key.child, key.set_on_delete) + ")";
   if (key.deferred) text += " DEFERRABLE INITIALLY DEFERRED";
   else if (key.deferrable) text += " DEFERRABLE";
   return {.table = key.child,
@@ -116,6 +117,19 @@ std::vector<ConstraintView> constraints_where(const sql::Schema& schema, Parenth
     for (size_t i = 0; i < own.size(); ++i) own[i].oid = first_constraint_oid(table) + static_cast<int64_t>(i);
     std::ranges::move(own, std::back_inserter(out));
   }
+  return out;
+}
+
+std::map<int64_t, std::string> constraint_comments(const sql::Schema& schema, const sql::Table& table) {
+  std::map<int64_t, std::string> out;
+  if (schema.views.contains(table.id)) return out;  // a partition has its parent's text
+  const sql::TableDescriptor& declared = descriptor_of(table);
+  int64_t oid = first_constraint_oid(table);
+  for (const auto& check : declared.checks)
+    if (!check.serves_partitions) out[oid++] = check.comment;
+  for (const auto& key : declared.foreign_keys) out[oid++] = key.comment;
+  if (!declared.primary_key().comment.empty()) out[indexes_of(table).front().oid] = declared.primary_key().comment;
+  std::erase_if(out, [](const auto& entry) { return entry.second.empty(); });
   return out;
 }
 

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -35,6 +36,8 @@ std::vector<ConstraintView> constraints_of(const sql::Schema& schema, Parenthese
 /// Of some tables.
 std::vector<ConstraintView> constraints_where(const sql::Schema& schema, Parentheses parentheses,
                                               const std::function<bool(const sql::Table&)>& is_wanted);
+/// The comments on the table's CHECKs, foreign keys and primary key, by their oids.
+std::map<int64_t, std::string> constraint_comments(const sql::Schema& schema, const sql::Table& table);
 /// Of the table that may have a constraint with this oid.
 std::vector<ConstraintView> constraints_beside(const sql::Schema& schema, Parentheses parentheses, int64_t oid);
 /// Of these tables, and of the tables that refer to them.

@@ -5,6 +5,7 @@
 #include "pg/catalog/domain_columns.hpp"
 #include "pg/define/shown_expression.hpp"
 #include "pg/parse/tree.hpp"
+#include "pg/query/bind/collations.hpp"
 #include "pg/translate/definition_source.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/composite.hpp"
@@ -50,6 +51,10 @@ std::vector<DomainView> domains_in(const sql::Schema& schema) {
     out.type = type_written(schema, sql::DomainDescriptor{domain->definition}.base_type());
     if (out.type.oid == oid::unknown) out.type.oid = oid::text;
     out.base = declared_oid(schema, out.type);
+    if (const auto below = std::ranges::find(all, out.base, &DomainView::oid); below != all.end())
+      out.type.collation = below->type.collation;
+    if (const Node& names = tree->root()["collClause"]["collname"])
+      out.type.collation = queries::find_collation_named(schema, no_path, names).value_or("");
     read_constraints(tree->root()["constraints"], {create, schema, no_path}, out);
     all.push_back(std::move(out));
   }

@@ -33,6 +33,8 @@ struct Cursor {
   std::string name;
   std::string statement;
   bool hold = false;
+  bool binary = false;
+  bool scrolls = false;
 };
 
 /// A prepared statement of the client's.
@@ -75,8 +77,10 @@ struct Environment {
   /// Of all gateways, added up; and a call that has them forget it.
   std::function<std::vector<gateway::StatementTotals>()> statements = {};
   std::function<void()> reset_statements = [] {};
-  sql::Routines* routines = nullptr;  // calls users' functions
-  bool is_dry_pass = false;           // sql::TriggerPass::dry
+  sql::Routines* routines = nullptr;                        // calls users' functions
+  bool is_dry_pass = false;                                 // sql::TriggerPass::dry
+  std::function<std::string()> query = {};                  // the text of the client's statement
+  std::function<std::vector<std::string>()> channels = {};  // that the client listens to
   std::function<int64_t()> trigger_depth = [] { return 0; };
   /// Of a database, or of all without a name; measured once for a statement.
   std::function<const keeper::MeasuredSpace&(const std::string& database)> space = {};
@@ -84,6 +88,8 @@ struct Environment {
   std::function<std::shared_ptr<const sql::Schema>(const std::string& database)> committed_schema = {};
   /// Applies the ALTER ROLE and ALTER DATABASE ... SET of the open transaction to the committed settings.
   std::function<void(std::vector<sql::SessionDefaults>&)> edit_defaults = {};
+  /// For WHERE CURRENT OF: a part of the key of the row of this table that the cursor is on. 34000, 24000.
+  std::function<sql::SqlResult<codec::Value>(const std::string& cursor, const std::string& table, size_t part)> current_key = {};
 };
 
 /// Adds version(), now() and their like to a connection. `environment` must outlive it.

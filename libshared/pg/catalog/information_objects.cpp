@@ -8,6 +8,7 @@
 #include "pg/catalog/values.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/translate/domain.hpp"
+#include "pg/translate/view_changes.hpp"
 #include "pg/translate/view_source.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
@@ -20,10 +21,10 @@ namespace {
 
 using namespace catalog;
 
-/// Views take changes by INSTEAD OF triggers alone.
 bool is_changed_by_trigger(const Schema& schema, const sql::View& view, std::string_view event) {
-  return std::ranges::any_of(schema.triggers_of(view.name),
-                             [&](const sql::Trigger* trigger) { return descriptor_of(*trigger).event == event; });
+  return std::ranges::any_of(schema.triggers_of(view.name), [&](const sql::Trigger* trigger) {
+    return trigger->identity.kind != sql::ObjectKind::rule && descriptor_of(*trigger).event == event;
+  });
 }
 
 void information_schemata(Rows& out, const Schema& schema) {
@@ -39,17 +40,23 @@ void information_tables(Rows& out, const Schema& schema) {
   for (const auto& [id, table] : schema.tables)
     if (!sql::Sequence::of(table) && find_query(schema, table.name) == nullptr)
       add(table.identity.place(), id >= temporary_ids ? "LOCAL TEMPORARY" : "BASE TABLE");
-  for (const auto& [id, view] : schema.views)
-    if (is_relation(view)) add(view.identity.place(), "VIEW");
+  for (const auto& [id, view] : schema.views) {
+    if (!is_relation(view)) continue;
+    add(view.identity.place(), "VIEW");
+    out.set("is_insertable_into", {ViewChanges::of(view, schema).inserts});
+  }
   for (const SystemRelation& one : system_relations()) add({one.schema, one.name}, one.view ? "VIEW" : "BASE TABLE");
 }
 
 void information_views(Rows& out, const Schema& schema) {
-  for (const auto& [id, view] : schema.views)
-    if (is_relation(view))
-      out.add({view.identity.place(), view_query(view, schema, out.environment.settings->zone()), "NONE", false, false,
-               is_changed_by_trigger(schema, view, "UPDATE"), is_changed_by_trigger(schema, view, "DELETE"),
-               is_changed_by_trigger(schema, view, "INSERT")});
+  for (const auto& [id, view] : schema.views) {
+    if (!is_relation(view)) continue;
+    const ViewChanges taken = ViewChanges::of(view, schema);
+    const char* const check = std::array{"NONE", "LOCAL", "CASCADED"}.at(static_cast<size_t>(sql::query_of(view).options.check));
+    out.add({view.identity.place(), view_query(view, schema, out.environment.settings->zone()), check,
+             taken.updates && taken.deletes, taken.inserts, is_changed_by_trigger(schema, view, "UPDATE"),
+             is_changed_by_trigger(schema, view, "DELETE"), is_changed_by_trigger(schema, view, "INSERT")});
+  }
 }
 
 /// Of the catalogs' own columns, too.
@@ -93,10 +100,14 @@ void describe_identity(Rows& out, const Schema& schema, const Attribute& a) {
 
 void information_columns(Rows& out, const Schema& schema) {
   const auto domains = domains_of_columns(schema, out);
+  ViewChanges taken;
   for (const Attribute& a : all_attributes(schema, out)) {
+    const sql::View* const view = a.of_view && a.relation >= first_oid ? schema.find_view(a.relation_name) : nullptr;
+    if (a.position == 1) taken = view != nullptr ? ViewChanges::of(*view, schema) : ViewChanges{};
     out.add({place_of_relation(schema, a), a.name, a.position, or_null(a.default_sql), !a.not_null});
     out.identify(a);
-    out.set("dtd_identifier, is_updatable", {std::to_string(a.position), !a.of_view});
+    out.set("dtd_identifier, is_updatable",
+            {std::to_string(a.position), !a.of_view || taken.is_updatable(static_cast<size_t>(a.position) - 1)});
     out.set("is_self_referencing, is_identity, identity_cycle", {false, false, false});
     out.set("is_generated, generation_expression", {a.generated.empty() ? "NEVER" : "ALWAYS", or_null(a.generated)});
     describe_type(out, schema, a.type);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/extensions.hpp"
 #include "pg/type/interval.hpp"
@@ -58,7 +59,7 @@ void describe_type(catalog::Rows& rows, const sql::Schema& schema, const Declare
     const std::string fields = upper_letters(type_words(type.oid, type.modifier));
     rows.set("interval_type", {fields.substr(fields.find(' ') + 1)});
   }
-  if (!type.collation.empty()) rows.set("collation_*", {Place{"pg_catalog", type.collation}});
+  if (!type.collation.empty()) rows.set("collation_*", {collation_identity(schema, type.collation).place()});
 }
 
 }  // namespace ddb::pg

@@ -72,7 +72,7 @@ void add_advisory_lock(Rows& out, const std::string& name, uint32_t session, boo
   constexpr int64_t half = 0xffff'ffff;
   const size_t comma = name.find(',');
   const bool two = comma != std::string::npos;  // numbers, and not one of 64 bits
-  add_lock(out, "advisory", session, "ExclusiveLock", granted);
+  add_lock(out, "advisory", session, name.ends_with(AdvisoryLocks::shared_suffix) ? "ShareLock" : "ExclusiveLock", granted);
   out.set("classid, objid, objsubid",
           {(two ? part(0) : part(0) >> 32) & half, (two ? part(comma + 1) : part(0)) & half, two ? 2 : 1});
 }
@@ -83,9 +83,9 @@ void add_advisory_locks(Rows& out, const Environment& environment) {
   if (taken.empty() || !environment.activity) return;
   // Only gateways know who waits. A lock of the same name in another database has another holder.
   for (const Activity& waiter : environment.activity()) {
-    const auto lock = std::ranges::find(taken, waiter.advisory_lock, &AdvisoryLocks::Taken::name);
-    if (lock != taken.end() && std::ranges::count(waiter.blocked_by, lock->owner) > 0)
-      add_advisory_lock(out, lock->name, waiter.process, false);
+    const auto blocks = [&](const AdvisoryLocks::Taken& one) { return std::ranges::count(waiter.blocked_by, one.owner) > 0; };
+    if (!waiter.advisory_lock.empty() && std::ranges::any_of(taken, blocks))
+      add_advisory_lock(out, waiter.advisory_lock, waiter.process, false);
   }
 }
 

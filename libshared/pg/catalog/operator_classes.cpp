@@ -5,6 +5,8 @@
 
 #include "pg/catalog/values.hpp"
 #include "pg/type/collation.hpp"
+#include "sql/row/collation_versions.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -144,19 +146,36 @@ void pg_opfamily(Rows& out, const Schema&) {
   for (const auto& [oid, one] : families) out.add({oid, method_named(one->method), one->family_name, catalog_namespace, owner});
 }
 
-constexpr int64_t default_collation = 100;
+constexpr int64_t default_collation_oid = 100;
 constexpr int64_t plain_collation = 950;  // C
 
-void pg_collation(Rows& out, const Schema&) {
-  const auto add = [&](int64_t oid, std::string_view name, char provider) {
-    out.add({oid, name, catalog_namespace, owner, provider, true, -1});
-    if (provider == 'c') out.set("collcollate, collctype", {name, name});
-    if (provider == 'i') out.set("colliculocale", {name.substr(0, name.size() - language_suffix.size())});
+constexpr int64_t first_language = 12'500;
+
+void pg_collation(Rows& out, const Schema& schema) {
+  const std::string version = built_collation_version(schema);
+  const auto add = [&](int64_t oid, const sql::CollationDescriptor& one) {
+    const bool is_icu = !sql::LanguageName::parse(one.order).value_or(sql::LanguageName{.is_libc = true}).is_libc;
+    out.add({oid, collation_identity(schema, one.order).name, catalog_namespace, owner,
+             one.order.empty() ? 'd'
+             : is_icu          ? 'i'
+                               : 'c',
+             !is_nondeterministic(one.order), -1});
+    if (is_icu) out.set("colliculocale", {one.icu_locale});
+    else out.set("collcollate, collctype", {or_null(one.lc_collate), or_null(one.lc_ctype)});
+    if (sorts_by_language(one.order)) out.set("collversion", {version});
   };
-  add(default_collation, "default", 'd');
-  add(plain_collation, "C", 'c');
-  add(plain_collation + 1, "POSIX", 'c');
-  for (const std::string& name : language_collations()) add(collation_number_of({.collation = name}), name, 'i');
+  add(default_collation_oid, {""});
+  add(plain_collation, {"C", "C", "C"});
+  add(plain_collation + 1, {"POSIX", "POSIX", "POSIX"});
+  for (int64_t oid = first_language; const std::string& order : language_collations()) {
+    const std::string name = collation_identity(schema, order).name;
+    add(oid++, {order, name, name, std::string{sql::LanguageName::parse(order).value_or(sql::LanguageName{}).tag}});
+  }
+  for (const auto& [id, object] : schema.collations) {
+    if (object.name == sql::default_collation_name) continue;
+    add(oid_of(id), *sql::object_as<sql::CollationDescriptor>(object));
+    out.set("collnamespace, collowner", {namespace_oid(schema, object.name), owner_oid(schema, id)});
+  }
 }
 
 }  // namespace
@@ -189,17 +208,25 @@ int64_t operator_class_of(uint32_t type, std::string_view method) {
   return find_class(method, [&](const OperatorClass& one) { return one.type == wanted && one.is_default; });
 }
 
-int64_t collation_number_of(const DeclaredType& declared) {
-  constexpr int64_t languages = 12'500;
+std::string built_collation_version(const Schema& schema) {
+  for (const auto& [id, table] : schema.tables)
+    if (const std::string* const other = sql::other_collation_version(table)) return *other;
+  return sql::running_collation_version();
+}
+
+int64_t collation_number_of(const DeclaredType& declared, const Schema* schema) {
+  if (const auto* const created = schema != nullptr ? find_created_collation(*schema, declared.collation) : nullptr)
+    return oid_of(created->id);
+  if (!declared.ascii_collation.empty()) return collation_number_of({.collation = std::string{declared.ascii_collation}});
   if (declared.collation == "C" || declared.collation == "POSIX") return plain_collation + (declared.collation == "C" ? 0 : 1);
   if (!declared.collation.empty()) {
     const auto& all = language_collations();
-    return languages + (std::ranges::find(all, declared.collation) - all.begin());
+    return first_language + (std::ranges::find(all, declared.collation) - all.begin());
   }
   const uint32_t type = declared.oid;
   const uint32_t element = type_of(type).element == oid::unknown ? type : type_of(type).element;
   if (element == oid::name) return plain_collation;
-  return element == oid::text || element == oid::varchar || element == oid::bpchar ? default_collation : 0;
+  return element == oid::text || element == oid::varchar || element == oid::bpchar ? default_collation_oid : 0;
 }
 
 const Catalogs order_catalogs{{"pg_opclass", pg_opclass}, {"pg_opfamily", pg_opfamily}, {"pg_collation", pg_collation}};

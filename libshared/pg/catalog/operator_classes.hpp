@@ -34,6 +34,9 @@ int64_t operator_class_named(std::string_view method, std::string_view name);
 /// The type of what an index holds of a column.
 uint32_t kept_type(uint32_t type, int64_t operator_class);
 /// Zero: values of the type have no letters.
-int64_t collation_number_of(const DeclaredType& declared);
+/// `schema` is needed for a collation that a user has created.
+int64_t collation_number_of(const DeclaredType& declared, const sql::Schema* schema = nullptr);
+/// The running version, unless a table was built with another (SV5).
+std::string built_collation_version(const sql::Schema& schema);
 
 }  // namespace ddb::pg

@@ -1,13 +1,41 @@
 #include "pg/catalog/setting_table.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <array>
+#include <cmath>
+#include <cstdlib>
 #include <vector>
 
+#include "base/text.hpp"
+#include "pg/type/array.hpp"
+#include "pg/type/scan.hpp"
+#include "pg/type/values.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg {
 
 namespace {
+
+struct SettingUnit {
+  std::string_view name;
+  double size;  // in bytes, or microseconds
+};
+
+/// Those that measure the same as `unit`, from the largest on.
+std::span<const SettingUnit> units_beside(std::string_view unit) {
+  static constexpr auto sizes =
+      std::to_array<SettingUnit>({{"TB", 0x1p40}, {"GB", 0x1p30}, {"MB", 0x1p20}, {"kB", 1024}, {"B", 1}});
+  static constexpr auto lengths =
+      std::to_array<SettingUnit>({{"d", 864e8}, {"h", 36e8}, {"min", 6e7}, {"s", 1e6}, {"ms", 1e3}, {"us", 1}});
+  if (unit.empty()) return {};
+  return unit.ends_with('B') ? std::span<const SettingUnit>{sizes} : lengths;
+}
+
+double size_of_unit(std::string_view unit) {
+  return unit == "8kB" ? 8192 : std::ranges::find(units_beside(unit), unit, &SettingUnit::name)->size;
+}
 
 std::vector<Setting> make_settings() {
   const auto whole = [](const char* min, const char* max, const char* unit = "") {
@@ -27,10 +55,12 @@ std::vector<Setting> make_settings() {
               {.name = "autovacuum_naptime", .ignored_value = "1min"},
               {.name = "autovacuum_vacuum_scale_factor", .ignored_value = "0.2"},
               {.name = "autovacuum_vacuum_threshold", .ignored_value = "50"},
-              {.name = "deadlock_timeout", .ignored_value = "1s"},
+              {.name = "deadlock_timeout", .type = whole("1", int_max, "ms"), .ignored_value = "1s"},
               {.name = "default_with_oids",
+               .type = on_or_off,
                .ignored_value = "off"},  // dumps before PostgreSQL 12 turn it off; it cannot be turned on
               {.name = "transaction_timeout",
+               .type = whole("0", int_max, "ms"),
                .ignored_value = "0"},  // of PostgreSQL 17, whose dumps turn it off; it cannot be turned on
           });
   add("Client Connection Defaults / Locale and Formatting",
@@ -203,6 +233,67 @@ std::vector<Setting> make_settings() {
         "Sets the minimum number of concurrent open transactions required before performing commit_delay.", "5"},
        {"synchronous_commit", one_of("{local,remote_write,remote_apply,on,off}"),
         "Sets the current transaction's synchronization level."}});
+  const char* const unused = "Has no effect in ddb.";
+  add("Ungrouped",
+      {{"autovacuum", on_or_off, unused, "on", "sighup"},
+       {"backend_flush_after", whole("0", "256", "8kB"), unused, "0"},
+       {"client_connection_check_interval", whole("0", int_max, "ms"), unused, "0"},
+       {"cluster_name", any_text, unused, "", "postmaster"},
+       {"commit_delay", whole("0", "100000"), unused, "0", "superuser"},
+       {"compute_query_id", one_of("{auto,regress,on,off}"), unused, "auto", "superuser"},
+       {"default_toast_compression", one_of("{pglz,lz4}"), unused, "pglz"},
+       {"effective_io_concurrency", whole("0", "1000"), unused, "1"},
+       {"force_parallel_mode", one_of("{off,on,regress}"), unused, "off"},
+       {"fsync", on_or_off, unused, "on", "sighup"},
+       {"gin_pending_list_limit", whole("64", int_max, "kB"), unused, "4MB"},
+       {"idle_session_timeout", whole("0", int_max, "ms"), unused, "0"},
+       {"lo_compat_privileges", on_or_off, unused, "off", "superuser"},
+       {"local_preload_libraries", any_text, unused, ""},
+       {"log_duration", on_or_off, unused, "off", "superuser"},
+       {"log_error_verbosity", one_of("{terse,default,verbose}"), unused, "default", "superuser"},
+       {"log_lock_waits", on_or_off, unused, "off", "superuser"},
+       {"log_min_duration_sample", whole("-1", int_max, "ms"), unused, "-1", "superuser"},
+       {"log_min_duration_statement", whole("-1", int_max, "ms"), unused, "-1", "superuser"},
+       {"log_min_error_statement", one_of("{debug5,debug4,debug3,debug2,debug1,info,notice,warning,error,log,fatal,panic}"),
+        unused, "error", "superuser"},
+       {"log_min_messages", one_of("{debug5,debug4,debug3,debug2,debug1,info,notice,warning,error,log,fatal,panic}"), unused,
+        "warning", "superuser"},
+       {"log_parameter_max_length", whole("-1", "1073741823", "B"), unused, "-1", "superuser"},
+       {"log_parameter_max_length_on_error", whole("-1", "1073741823", "B"), unused, "0"},
+       {"log_statement", one_of("{none,ddl,mod,all}"), unused, "none", "superuser"},
+       {"log_temp_files", whole("-1", int_max, "kB"), unused, "-1", "superuser"},
+       {"logical_decoding_work_mem", whole("64", int_max, "kB"), unused, "64MB"},
+       {"maintenance_io_concurrency", whole("0", "1000"), unused, "10"},
+       {"max_function_args", whole("100", "100"), unused, "100", "internal"},
+       {"max_locks_per_transaction", whole("10", int_max), unused, "64", "postmaster"},
+       {"max_replication_slots", whole("0", "262143"), unused, "0", "postmaster"},
+       {"max_stack_depth", whole("100", int_max, "kB"), unused, "2MB", "superuser"},
+       {"max_wal_senders", whole("0", "262143"), unused, "0", "postmaster"},
+       {"recursive_worktable_factor", real("0.001", "1e+06"), unused, "10"},
+       {"shared_buffers", whole("16", "1073741823", "8kB"), unused, "128MB", "postmaster"},
+       {"shared_preload_libraries", any_text, unused, "", "postmaster"},
+       {"stats_fetch_consistency", one_of("{none,cache,snapshot}"), unused, "cache"},
+       {"tcp_user_timeout", whole("0", int_max, "ms"), unused, "0"},
+       {"temp_file_limit", whole("-1", int_max, "kB"), unused, "-1", "superuser"},
+       {"temp_tablespaces", any_text, unused, ""},
+       {"timezone_abbreviations", any_text, unused, "Default"},
+       {"track_activities", on_or_off, unused, "on", "superuser"},
+       {"track_commit_timestamp", on_or_off, unused, "off", "postmaster"},
+       {"track_counts", on_or_off, unused, "on", "superuser"},
+       {"track_functions", one_of("{none,pl,all}"), unused, "none", "superuser"},
+       {"track_io_timing", on_or_off, unused, "off", "superuser"},
+       {"vacuum_defer_cleanup_age", whole("0", "1000000"), unused, "0", "sighup"},
+       {"vacuum_failsafe_age", whole("0", "2100000000"), unused, "1600000000"},
+       {"vacuum_freeze_min_age", whole("0", "1000000000"), unused, "50000000"},
+       {"vacuum_freeze_table_age", whole("0", "2000000000"), unused, "150000000"},
+       {"vacuum_multixact_failsafe_age", whole("0", "2100000000"), unused, "1600000000"},
+       {"vacuum_multixact_freeze_min_age", whole("0", "1000000000"), unused, "5000000"},
+       {"vacuum_multixact_freeze_table_age", whole("0", "2000000000"), unused, "150000000"},
+       {"wal_compression", one_of("{pglz,lz4,zstd,on,off}"), unused, "off", "superuser"},
+       {"wal_level", one_of("{minimal,replica,logical}"), unused, "minimal", "postmaster"},
+       {"wal_sender_timeout", whole("0", int_max, "ms"), unused, "1min"},
+       {"xmlbinary", one_of("{base64,hex}"), unused, "base64"},
+       {"max_connections", whole("1", "262143"), "The most clients of a gateway's thread.", "1000", "postmaster"}});
   std::ranges::sort(all, {}, [](const Setting& one) { return sql::to_lower(one.name); });
   return all;
 }
@@ -214,10 +305,41 @@ std::span<const Setting> described_settings() {
   return all;
 }
 
-std::optional<std::string_view> ignored_setting(std::string_view name) {
-  for (const Setting& one : described_settings())
-    if (sql::equal_nocase(one.name, name)) return one.ignored_value;
-  return std::nullopt;
+std::optional<double> SettingType::number(std::string_view text) const {
+  const std::string ended{text};
+  char* end = nullptr;
+  double amount = std::strtod(ended.c_str(), &end);
+  if (end == ended.c_str() || !std::isfinite(amount)) return std::nullopt;
+  if (const std::string_view written = trimmed(end); !written.empty()) {
+    const auto all = units_beside(unit);
+    const auto found = std::ranges::find(all, written, &SettingUnit::name);
+    if (found == all.end()) return std::nullopt;
+    const double step = found + 1 == all.end() ? 1 : found[1].size;  // a fraction is rounded to the next smaller unit
+    amount = std::rint(amount * found->size / step) * step / size_of_unit(unit);
+  }
+  return name == "integer" ? std::rint(amount) + 0.0 : amount;
+}
+
+std::string SettingType::digits(double amount) const {
+  return name == "integer" ? fmt::format("{:.0f}", amount) : fmt::format("{:g}", amount);
+}
+
+std::optional<std::string> SettingType::shown(std::string_view text) const {
+  if (name == "string" || (name == "bool" && (text == "on" || text == "off"))) return std::string{text};
+  if (name == "bool" || name == "enum") {
+    const Array words = array_of(name == "bool" ? "{on,off}" : values);
+    if (std::string word = sql::to_lower(text); std::ranges::count(words, word) > 0) return word;
+    const auto truth = take_value(text, oid::boolean, Format::text);
+    const std::string word = !truth ? "" : std::get<int64_t>(*truth) != 0 ? "on" : "off";
+    return std::ranges::count(words, word) > 0 ? std::optional{word} : std::nullopt;
+  }
+  const auto amount = number(text);
+  if (!amount || amount < number_in<double>(min) || amount > number_in<double>(max)) return std::nullopt;
+  for (const auto& [word, size] : units_beside(*amount > 0 ? unit : "")) {
+    const double count = *amount * size_of_unit(unit) / size;
+    if (size == 1 || std::abs(std::rint(count) / count - 1) <= (name == "integer" ? 0 : 1e-8)) return digits(count).append(word);
+  }
+  return digits(*amount);
 }
 
 }  // namespace ddb::pg

@@ -11,6 +11,7 @@
 
 #include "base/text.hpp"
 #include "pg/catalog/setting_table.hpp"
+#include "pg/type/scan.hpp"
 #include "pg/type/search.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/lexer.hpp"
@@ -36,9 +37,10 @@ constexpr std::array known_settings{
     Known{"is_superuser", "on", Known::told_fixed},
     Known{"server_encoding", "UTF8", Known::told_fixed},
     Known{"server_version", server_version, Known::told_fixed},
-    Known{"session_authorization", "ddb", Known::told_fixed},
+    Known{"session_authorization", "ddb", Known::told},
     Known{"standard_conforming_strings", "on", Known::told},
     Known{"TimeZone", "Etc/UTC", Known::told},
+    Known{"ddb.client_address", "", Known::fixed},
     Known{"server_version_num", "150000", Known::fixed},
     Known{"max_identifier_length", "63", Known::fixed},
     Known{"max_index_keys", "32", Known::fixed},
@@ -73,6 +75,8 @@ constexpr std::array known_settings{
     Known{"lock_timeout", "0"},
     Known{"maintenance_work_mem", "64MB"},
     Known{"pg_trgm.similarity_threshold", "0.3"},
+    Known{"pg_trgm.strict_word_similarity_threshold", "0.5"},
+    Known{"pg_trgm.word_similarity_threshold", "0.6"},
     Known{"quote_all_identifiers", "off"},
     Known{"role", "none"},
     Known{"row_security", "on"},
@@ -95,135 +99,174 @@ std::unexpected<SqlError> bad_value(std::string_view name, std::string_view valu
   return refuse("22023", "invalid value for parameter \"" + std::string{name} + "\": \"" + std::string{value} + "\"", std::move(hint));
 }
 
-struct TimeUnit {
-  std::string_view name;
-  int64_t milliseconds;
+struct BuiltInSetting : Known {
+  SettingType type = {};
+  bool is_ignored = false;
+
+  bool is_told() const { return kind == told || kind == told_fixed; }
 };
-constexpr std::array time_units{TimeUnit{"d", 86'400'000}, TimeUnit{"h", 3'600'000}, TimeUnit{"min", 60'000}, TimeUnit{"s", 1000}, TimeUnit{"ms", 1}};
 
-/// "1500", "1.5s", "2 min". nullopt: no time, or longer than 2^31 ms.
-std::optional<int64_t> time_of(std::string_view text) {
-  double amount = 0;
-  const auto [end, failed] = std::from_chars(text.data(), text.data() + text.size(), amount);
-  std::string_view unit = text.substr(static_cast<size_t>(end - text.data()));
-  unit.remove_prefix(std::min(unit.find_first_not_of(' '), unit.size()));
-  const auto found = std::ranges::find(time_units, unit.empty() ? std::string_view{"ms"} : unit, &TimeUnit::name);
-  if (failed != std::errc{} || found == time_units.end() || !(amount >= 0 && amount * static_cast<double>(found->milliseconds) <= INT32_MAX)) return std::nullopt;
-  return std::llround(amount * static_cast<double>(found->milliseconds));
+/// By name in lower case.
+const std::map<std::string, BuiltInSetting, std::less<>>& built_in_settings() {
+  static const auto all = [] {
+    std::map<std::string, BuiltInSetting, std::less<>> out;
+    for (const Known& one : known_settings) out.emplace(sql::to_lower(one.name), BuiltInSetting{one});
+    for (const Setting& one : described_settings()) {
+      const Known ignored{one.name, one.ignored_value.value_or(""), one.context.ends_with("user") ? Known::silent : Known::fixed};
+      out.try_emplace(sql::to_lower(one.name), BuiltInSetting{ignored, {}, true}).first->second.type = one.type;
+    }
+    out.at("ddb.strict").type = {"bool"};
+    for (const char* const name :
+         {"pg_trgm.similarity_threshold", "pg_trgm.word_similarity_threshold", "pg_trgm.strict_word_similarity_threshold"})
+      out.at(name).type = {"real", "0", "1"};
+    return out;
+  }();
+  return all;
 }
 
-/// An output and an order of day and month, either of which may be given alone: the order stays then as it is in `current`. Dates are shown as ISO's.
+const BuiltInSetting* find_built_in_setting(std::string_view key) {
+  const auto found = built_in_settings().find(key);
+  return found == built_in_settings().end() ? nullptr : &found->second;
+}
+
+// In the order of the enumerations of Styles.
+constexpr std::array<std::string_view, 4> date_outputs{"ISO", "SQL", "Postgres", "German"};
+constexpr std::array<std::string_view, 3> date_orders{"MDY", "DMY", "YMD"};
+constexpr std::array<std::string_view, 4> interval_outputs{"postgres", "postgres_verbose", "sql_standard", "iso_8601"};
+
+std::optional<uint8_t> place_of_style(std::span<const std::string_view> names, std::string_view word) {
+  const auto found = std::ranges::find_if(names, [&](std::string_view name) { return sql::equal_nocase(name, word); });
+  return found == names.end() ? std::nullopt : std::optional{static_cast<uint8_t>(found - names.begin())};
+}
+
+/// An output and an order of day and month. If one is given alone, the other stays as it is in `current`.
 std::optional<std::string> date_style(std::string_view lower, std::string_view current) {
-  std::string order{current.substr(current.rfind(' ') + 1)};
-  for (size_t at = 0; at < lower.size();) {
-    const size_t end = std::min(lower.find(',', at), lower.size());
-    const std::string_view word = trimmed(lower.substr(at, end - at));
-    if (word == "dmy" || word == "european" || word == "euro") order = "DMY";
-    else if (word == "ymd") order = "YMD";
-    else if (word == "mdy" || word == "us" || word == "noneuropean" || word == "default") order = "MDY";
-    else if (word != "iso") return std::nullopt;
-    at = end + 1;
+  std::optional<uint8_t> output, order;
+  for (std::string_view word : split_at(lower, ",")) {
+    word = trimmed(word);
+    if (word.starts_with("euro")) word = "dmy";
+    if (word == "us" || word.starts_with("noneuro")) word = "mdy";
+    if (word.starts_with("postgres")) word = "postgres";
+    if (word == "default") current = "ISO, MDY";
+    else if (const auto named = place_of_style(date_outputs, word)) output = named;
+    else if (const auto first = place_of_style(date_orders, word)) order = first;
+    else if (!word.empty()) return std::nullopt;
   }
-  return "ISO, " + order;
+  const auto before = split_at(current, ", ");
+  const bool is_german = output && date_outputs.at(*output) == "German";
+  return fmt::format("{}, {}", output ? date_outputs.at(*output) : before.front(), order ? date_orders.at(*order) : is_german ? "DMY" : before.back());
 }
 
-/// Those of which a value matters. nullopt: it has no such value.
-std::optional<std::string> normal(std::string_view name, std::string_view value, std::string_view current) {
-  const std::string lower = sql::to_lower(value);
-  const auto is_one_of = [&](std::initializer_list<std::string_view> words) { return std::ranges::count(words, lower) > 0; };
-  if (name == "client_encoding") {
+/// A number is one of hours east.
+std::optional<std::string> zone_setting(std::string_view value) {
+  if (sql::equal_nocase(value, "local")) return "Etc/UTC";
+  if (const auto hours = number_in<double>(value.substr(value.starts_with('+') ? 1 : 0)))
+    return std::abs(*hours) < 168 ? std::optional{Zone::fixed(static_cast<int32_t>(*hours * 3600)).name()} : std::nullopt;
+  const auto zone = Zone::find(value);
+  return zone ? std::optional{zone->name()} : std::nullopt;
+}
+
+/// As SHOW has it. nullopt: the parameter has no such value.
+std::optional<std::string> normal(std::string_view key, const SettingType& type, std::string_view value, std::string_view current) {
+  std::string lower = sql::to_lower(value);
+  if (key.ends_with("transaction_isolation") && (lower == "serializable" || lower == "read committed")) return lower;  // BEGIN asks
+  if (key == "client_encoding") {
     const auto encoding = Encoding::named(value);
     return encoding ? std::optional{std::string{encoding->name()}} : std::nullopt;
   }
-  if (name == "timezone") {
-    int64_t hours = 0;  // a number is one of hours east
-    const auto [end, error] = std::from_chars(value.data() + (value.starts_with('+') ? 1 : 0), value.data() + value.size(), hours);
-    const bool number = error == std::errc{} && end == value.data() + value.size() && std::abs(hours) < 24;
-    const std::string zone = lower == "local" ? "Etc/UTC" : number ? fmt::format("<{:+03}>{:+03}", hours, -hours) : std::string{value};
-    return Zone::find(zone) ? std::optional{zone} : std::nullopt;
-  }
-  if (name == "transaction_isolation" || name == "default_transaction_isolation") {
-    if (is_one_of({"serializable", "repeatable read", "read committed", "read uncommitted"})) return lower;
-    return std::nullopt;
-  }
-  if (name == "default_text_search_config") {
+  if (key == "default_text_search_config") {
     const auto config = search_text(value, oid::regconfig);
     return config ? std::optional{"pg_catalog." + *config} : std::nullopt;
   }
-  if (name == "pg_trgm.similarity_threshold") {
-    double share = -1;
-    const bool whole = std::from_chars(value.data(), value.data() + value.size(), share).ptr == value.data() + value.size();
-    return whole && share >= 0 && share <= 1 ? std::optional{fmt::format("{}", share)} : std::nullopt;
-  }
-  if (name == "ddb.batches") {
+  if (key == "ddb.batches") {
     const auto mode = sql::find_batch_mode(lower);
     return mode ? std::optional{std::string{sql::batch_mode_name(*mode)}} : std::nullopt;
   }
-  if (name == "datestyle") return date_style(lower, current);
-  if (name == "session_replication_role") return is_one_of({"origin", "replica", "local"}) ? std::optional{lower} : std::nullopt;
-  if (name == "bytea_output") return lower == "hex" || lower == "escape" ? std::optional{lower} : std::nullopt;
-  if (name == "intervalstyle") return lower == "postgres" || lower == "iso_8601" ? std::optional{lower} : std::nullopt;
-  if (name == "statement_timeout" || name == "lock_timeout" || name == "idle_in_transaction_session_timeout" || name == "transaction_timeout") {
-    const auto time = time_of(value);
-    if (!time) return std::nullopt;
-    const auto unit = std::ranges::find_if(time_units, [&](const TimeUnit& one) { return *time % one.milliseconds == 0; });
-    return *time == 0 ? "0" : fmt::format("{}{}", *time / unit->milliseconds, unit->name);
-  }
-  const bool is_switch = name == "ddb.strict" || name == "standard_conforming_strings" || name == "default_transaction_read_only" || name == "transaction_read_only";
-  const bool takes_switch = !name.contains('.') && name != "application_name" && (current == "on" || current == "off");
-  if (!is_switch && !takes_switch) return std::string{value};
-  if (is_one_of({"on", "true", "yes", "1"})) return "on";
-  if (Settings::is_off(lower)) return "off";
-  return is_switch ? std::nullopt : std::optional{std::string{value}};  // synchronous_commit has more
+  if (key.ends_with("_min_messages") && lower == "debug") return "debug2";
+  if (key == "client_min_messages" && lower == "info") return lower;
+  if (key == "timezone") return zone_setting(value);
+  return key == "datestyle" ? date_style(lower, current) : type.shown(value);
+}
+
+/// Without ddb.strict, the others take any value: nothing fails by it.
+bool needs_valid_value(std::string_view key, const SettingType& type) {
+  return type.name == "string" || key.contains('.') || key.contains("transaction_") || key == "statement_timeout" ||
+         key == "lock_timeout" || key == "intervalstyle" || key == "bytea_output" || key == "session_replication_role" ||
+         key == "standard_conforming_strings";
+}
+
+/// 0A000 for a value that would change answers in PostgreSQL, and does not here.
+SqlResult<void> check_supported(std::string_view key, const BuiltInSetting& setting, std::string_view value, bool strict) {
+  static constexpr std::pair<std::string_view, const char*> remedies[]{
+      {"array_nulls", "write \"NULL\" in quotes"},
+      {"default_with_oids", "add a column for the number"},
+      {"idle_session_timeout", "have the client's pool close idle connections"},
+      {"timezone_abbreviations", "write the name of the zone"},
+      {"transaction_timeout", "set statement_timeout and idle_in_transaction_session_timeout"},
+      {"transform_null_equals", "write IS NULL"}};
+  const auto refused = [&](const char* remedy) { return refuse("0A000", fmt::format("{} is not supported with the value {}", key, value), remedy); };
+  if (sql::equal_nocase(value, setting.value)) return {};
+  for (const auto& [name, remedy] : remedies)
+    if (name == key) return refused(remedy);
+  const std::string_view locale = value.substr(0, value.find('.'));
+  const bool is_english = locale.empty() || locale == "C" || locale == "POSIX" || locale == "en_US";
+  if (strict && !is_english && key.starts_with("lc_") && key != "lc_messages") return refused("format such values in the client");
+  return {};
 }
 
 }  // namespace
 
 Settings::Settings() {
-  for (const auto& [name, value, kind] : known_settings) {
-    const bool told = kind == Known::told || kind == Known::told_fixed;
-    const bool fixed = kind == Known::fixed || kind == Known::told_fixed;
-    state_->values.try_emplace(sql::to_lower(name), Value{std::string{name}, std::string{value}, std::string{value}, told, fixed});
-    if (told) told_[std::string{name}] = value;
-  }
+  for (Shown& one : reported()) told_[one.name] = std::move(one.value);
+}
+
+std::optional<std::string_view> Settings::initial_of(std::string_view key) const {
+  if (const auto found = initial_.find(key); found != initial_.end()) return found->second;
+  const BuiltInSetting* const setting = find_built_in_setting(key);
+  return setting == nullptr ? std::nullopt : std::optional{setting->value};
+}
+
+std::optional<std::string_view> Settings::value_of(std::string_view key) const {
+  const auto found = state_->changed.find(key);
+  return found == state_->changed.end() ? initial_of(key) : std::string_view{found->second};
+}
+
+void Settings::assign(std::string_view key, std::string value) {
+  if (initial_of(key) != value) state_->changed.insert_or_assign(std::string{key}, std::move(value));
+  else if (const auto found = state_->changed.find(key); found != state_->changed.end()) state_->changed.erase(found);
+  touched_ = touched_ || !key.starts_with("transaction_");
 }
 
 SqlResult<void> Settings::set(std::string_view name, std::string_view text, bool local) {
-  touch();
   const std::string key = sql::to_lower(name);
-  auto found = state_->values.find(key);
-  if (found == state_->values.end()) {
-    const auto idle = ignored_setting(name);
-    if (!idle && !name.contains('.')) return unrecognized(name);
-    const std::string begun{idle.value_or("")};
-    found = state_->values.try_emplace(key, Value{idle ? key : std::string{name}, begun, begun, false, false}).first;
+  std::string wanted{text};
+  if (const BuiltInSetting* const setting = find_built_in_setting(key)) {
+    if (setting->kind >= Known::fixed) return refuse("55P02", fmt::format("parameter \"{}\" cannot be changed", setting->name));
+    const bool strict = value_of("ddb.strict") == "on";
+    if (auto valid = normal(key, setting->type, text, *value_of(key))) wanted = *std::move(valid);
+    else if (strict || needs_valid_value(key, setting->type)) return bad_value(setting->name, text);
+    if (auto supported = check_supported(key, *setting, wanted, strict); !supported) return supported;
+  } else if (key.contains('.')) {
+    initial_.try_emplace(key);
+  } else {
+    return unrecognized(name);
   }
-  Value& value = found->second;
-  if (value.fixed) return refuse("55P02", "parameter \"" + value.name + "\" cannot be changed");
-  auto wanted = normal(key, text, value.value);
-  if (!wanted) {
-    const std::string lower = sql::to_lower(text);
-    const bool is_style = lower.contains("postgres") || lower.contains("sql") || lower.contains("german");
-    if (!is_style || (key != "datestyle" && key != "intervalstyle")) return bad_value(value.name, text);
-    return refuse("0A000", fmt::format("{} \"{}\" is not supported", value.name, text),
-                  fmt::format("use {}; to_char() has other forms", key == "datestyle" ? "ISO" : "postgres or iso_8601"));
-  }
-  if (key == "transaction_timeout" && *wanted != "0")
-    return refuse("0A000", "transaction_timeout is not supported",
-                  "set statement_timeout and idle_in_transaction_session_timeout");
-  if (key == "default_with_oids" && *wanted != "off") return refuse("0A000", "tables declared WITH OIDS are not supported");
+  touch();
   if (!local) state_->before_local.erase(key);
-  else if (at_begin_) state_->before_local.try_emplace(key, value.value);
-  if (!local || at_begin_) value.value = *std::move(wanted);
+  else if (at_begin_) state_->before_local.try_emplace(key, *value_of(key));
+  if (!local || at_begin_) assign(key, std::move(wanted));
+  if (key == "session_authorization") return set("role", "none", local);
   follow_defaults();
   return {};
 }
 
+void Settings::end_local(std::string_view name, std::string_view value) {
+  if (state_->before_local.contains(sql::to_lower(name))) (void)set(name, value, true);
+}
+
 SqlResult<void> Settings::begin_with(std::string_view name, std::string_view text) {
   if (auto done = set(name, text); !done) return done;
-  Value& value = state_->values.find(sql::to_lower(name))->second;
-  value.initial = value.value;
-  return {};
+  return initialize(name, *get(name)), SqlResult<void>{};
 }
 
 std::optional<Duration> Settings::lock_timeout() const {
@@ -265,62 +308,62 @@ SqlResult<std::vector<std::pair<std::string, std::string>>> command_line(std::st
 
 SqlResult<void> Settings::reset(std::string_view name) {
   const std::string key = sql::to_lower(name);
-  const bool known = state_->values.contains(key);
-  if (!known && ignored_setting(name)) return {};
-  if (!known) return unrecognized(name);
+  if (!initial_of(key)) return set(key, "");
   touch();
-  Value& value = state_->values.at(key);
-  value.value = value.initial;
+  assign(key, std::string{*initial_of(key)});
   state_->before_local.erase(key);
+  if (key == "session_authorization") return reset("role");
   follow_defaults();
   return {};
 }
 
 void Settings::initialize(std::string_view name, std::string value) {
   touch();
-  Value& known_value = state_->values.at(sql::to_lower(name));
-  known_value.value = known_value.initial = std::move(value);
+  const std::string key = sql::to_lower(name);
+  initial_[key] = value;
+  assign(key, std::move(value));
   follow_defaults();
 }
 
 void Settings::restore(std::string_view name, std::string value) {
   touch();
-  state_->values[sql::to_lower(name)] = {.name = std::string{name}, .value = std::move(value), .initial = {}};
+  assign(sql::to_lower(name), std::move(value));
 }
 
 void Settings::reset_all(std::string_view kept) {
+  const auto goes = [&](const auto& one) { return one.first != kept && (kept != "role" || one.first != "session_authorization"); };
   touch();
-  for (auto& [key, value] : state_->values)
-    if (key != kept) value.value = value.initial;
-  std::erase_if(state_->before_local, [&](const auto& one) { return one.first != kept; });
+  touched_ = true;
+  std::erase_if(state_->changed, goes);
+  std::erase_if(state_->before_local, goes);
   follow_defaults();
 }
 
-std::optional<std::string> Settings::get(std::string_view name) const {
-  const auto found = state_->values.find(sql::to_lower(name));
-  if (found != state_->values.end()) return found->second.value;
-  const auto idle = ignored_setting(name);
-  return idle ? std::optional{std::string{*idle}} : std::nullopt;
-}
+std::optional<std::string> Settings::get(std::string_view name) const { return std::optional<std::string>{value_of(sql::to_lower(name))}; }
 
 std::optional<std::string> Settings::initial(std::string_view name) const {
-  const auto found = state_->values.find(sql::to_lower(name));
-  return found == state_->values.end() ? get(name) : std::optional{found->second.initial};
+  return std::optional<std::string>{initial_of(sql::to_lower(name))};
 }
 
 const Settings::Parsed& Settings::parse() const {
-  const auto value = [&](std::string_view name) -> std::string_view {
-    const auto found = state_->values.find(name);
-    return found == state_->values.end() ? std::string_view{} : found->second.value;
+  const auto value = [&](std::string_view key) { return *value_of(key); };
+  const auto time = [&](std::string_view key) {
+    const std::string_view text = value(key);
+    return text == "0" ? 0 : static_cast<int64_t>(find_built_in_setting(key)->type.number(text).value_or(0));
   };
-  const auto time = [&](std::string_view name) { return value(name) == "0" ? 0 : time_of(value(name)).value_or(0); };
   if (value("client_encoding") != parsed_.encoding.name()) parsed_.encoding = Encoding::named(value("client_encoding")).value_or(Encoding{});
   if (value("timezone") != zone_name_) {
     zone_name_ = value("timezone");
     parsed_.zone = Zone::find(zone_name_).value_or(Zone{});
   }
   const std::string_view style = value("datestyle");
-  parsed_.zone.set_first(style.ends_with("DMY") ? Zone::First::day : style.ends_with("YMD") ? Zone::First::year : Zone::First::month);
+  parsed_.zone.set_styles({
+      .first = Styles::First{place_of_style(date_orders, style.substr(style.find(' ') + 1)).value_or(0)},
+      .dates = Styles::Dates{place_of_style(date_outputs, style.substr(0, style.find(','))).value_or(0)},
+      .intervals = Styles::Intervals{place_of_style(interval_outputs, value("intervalstyle")).value_or(0)},
+      .escapes_bytes = value("bytea_output") == "escape",
+      .float_digits = std::min<int8_t>(number_in<int8_t>(value("extra_float_digits")).value_or(1), 1),
+  });
   parsed_.batches = sql::find_batch_mode(value("ddb.batches")).value_or(sql::BatchMode::automatic);
   parsed_.strict = value("ddb.strict") == "on";
   const std::string_view level = value("transaction_isolation");
@@ -337,17 +380,21 @@ const Settings::Parsed& Settings::parse() const {
 }
 
 std::vector<Settings::Shown> Settings::all() const {
+  std::map<std::string_view, std::string_view> names;
+  for (const auto& [key, one] : built_in_settings())
+    if (!one.is_ignored) names.emplace(key, one.name);
+  for (const auto& [key, value] : initial_) names.emplace(key, key);
+  for (const auto& [key, value] : state_->changed) names.emplace(key, key);
+  names.erase("role");  // as in PostgreSQL
   std::vector<Shown> out;
-  for (const auto& [key, value] : state_->values)
-    if (key != "role") out.push_back({value.name, value.value});  // as in PostgreSQL
+  for (const auto& [key, name] : names) out.push_back({std::string{name}, std::string{*value_of(key)}});
   return out;
 }
 
 std::vector<Settings::Shown> Settings::reported() const {
   std::vector<Shown> out;
-  for (const auto& [key, value] : state_->values) {
-    if (value.reported) out.push_back({value.name, value.value});
-  }
+  for (const auto& [key, one] : built_in_settings())
+    if (one.is_told()) out.push_back({std::string{one.name}, std::string{*value_of(key)}});
   return out;
 }
 
@@ -371,18 +418,13 @@ bool Settings::begin() {
 
 void Settings::touch() {
   ++version_;
-  touched_ = true;
   if (state_.use_count() > 1) state_ = std::make_shared<State>(*state_);
 }
 
 void Settings::return_to(const State& state) {
   touch();
-  for (auto& [key, value] : state_->values) {
-    const auto before = state.values.find(key);
-    if (before == state.values.end()) value.value = value.initial;
-    else value = before->second;
-  }
-  state_->before_local = state.before_local;
+  touched_ = true;
+  *state_ = state;
 }
 
 void Settings::undo_to(const Mark& mark) {
@@ -392,7 +434,9 @@ void Settings::undo_to(const Mark& mark) {
 void Settings::release(const Mark& savepoint) {
   if (savepoint == state_) return;
   touch();
-  state_->values.at("transaction_read_only") = savepoint->values.at("transaction_read_only");
+  constexpr std::string_view key = "transaction_read_only";
+  const auto before = savepoint->changed.find(key);
+  assign(key, before == savepoint->changed.end() ? std::string{*initial_of(key)} : before->second);
 }
 
 void Settings::end(bool committed) {
@@ -400,15 +444,14 @@ void Settings::end(bool committed) {
   if (!at_begin || at_begin == state_) return;
   if (!committed) return_to(*at_begin);
   touch();
-  for (const auto& [key, value] : std::exchange(state_->before_local, {})) state_->values.at(key).value = value;
+  for (const auto& [key, value] : std::exchange(state_->before_local, {})) assign(key, value);
   follow_defaults();
 }
 
 void Settings::follow_defaults() {
   if (at_begin_) return;
-  for (const std::string name : {"transaction_isolation", "transaction_read_only", "transaction_deferrable"}) {
-    state_->values.at(name).value = state_->values.at("default_" + name).value;
-  }
+  for (const std::string_view key : {"default_transaction_isolation", "default_transaction_read_only", "default_transaction_deferrable"})
+    assign(key.substr(key.find('_') + 1), std::string{*value_of(key)});
 }
 
 }  // namespace ddb::pg

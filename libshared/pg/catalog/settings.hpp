@@ -43,6 +43,8 @@ class Settings {
   void initialize(std::string_view name, std::string value);
   /// Takes a value from all() of another session, without checking it.
   void restore(std::string_view name, std::string value);
+  /// Ends the SET clause of a function: returns to `value`, unless the function has run SET without LOCAL.
+  void end_local(std::string_view name, std::string_view value);
   /// nullopt: there is none.
   std::optional<std::string> get(std::string_view name) const;
   /// What RESET returns to; nullopt: there is none of this name.
@@ -66,6 +68,8 @@ class Settings {
   const Parsed& parsed() const { return parsed_version_ == version_ ? parsed_ : parse(); }
   /// Nullopt: as long as it takes.
   std::optional<Duration> lock_timeout() const;
+  /// The generator of random(), once setseed() has started it. No rollback undoes that.
+  std::optional<std::pair<uint64_t, uint64_t>>& random_state() { return random_state_; }
   /// "off" and its like.
   static bool is_off(std::string_view value);
 
@@ -100,17 +104,16 @@ class Settings {
   void end(bool committed);
 
  private:
-  struct Value {
-    std::string name;  // as PostgreSQL spells it
-    std::string value;
-    std::string initial;
-    bool reported = false;
-    bool fixed = false;
-  };
+  using Values = std::map<std::string, std::string, std::less<>>;  // by name in lower case
   struct State {
-    std::map<std::string, Value, std::less<>> values;              // by name in lower case
-    std::map<std::string, std::string, std::less<>> before_local;  // what the end of the transaction returns to, after SET LOCAL
+    Values changed;       // those that differ from their initial value, so a copy is cheap
+    Values before_local;  // what the end of the transaction returns to, after SET LOCAL
   };
+
+  // `key` is a name in lower case. nullopt: there is no such parameter.
+  std::optional<std::string_view> value_of(std::string_view key) const;
+  std::optional<std::string_view> initial_of(std::string_view key) const;
+  void assign(std::string_view key, std::string value);
 
   /// Outside a transaction: what the next one begins with is what the defaults say.
   void follow_defaults();
@@ -120,6 +123,8 @@ class Settings {
   const Parsed& parse() const;
 
   std::shared_ptr<State> state_ = std::make_shared<State>();  // copied before it changes, if a transaction may return to it
+  Values initial_;  // where they are not those of setting_table.hpp; it has all custom parameters
+  std::optional<std::pair<uint64_t, uint64_t>> random_state_;
   mutable Parsed parsed_;
   mutable std::optional<uint64_t> parsed_version_;
   mutable std::string zone_name_;  // of parsed_.zone

@@ -44,14 +44,16 @@ void pg_views(Rows& out, const Schema& schema) {
 void pg_matviews(Rows& out, const Schema& schema) {
   for (const auto& [id, table] : schema.tables)
     if (const sql::View* const query = find_query(schema, table.name))
-      out.add({table.identity.place(), role_name(out.environment, owner_oid(schema, id)), null, !indexes_of(table).empty(), true,
-               view_query(*query, schema, out.environment.settings->zone())});
+      out.add({table.identity.place(), role_name(out.environment, owner_oid(schema, id)), null, !indexes_of(table).empty(),
+               descriptor_of(table).is_populated, view_query(*query, schema, out.environment.settings->zone())});
 }
 
 void pg_indexes(Rows& out, const Schema& schema) {
   for (const auto& [id, table] : schema.tables)
-    for (const IndexView& index : indexes_of(table))
+    for (IndexView& index : indexes_of(table)) {
+      index.schema = &schema;
       out.add({table.identity.place(), sql::name_within(table, index.name), null, shown_definition(index_text(index), schema)});
+    }
 }
 
 void pg_sequences(Rows& out, const Schema& schema) {
@@ -72,7 +74,7 @@ void pg_sequences(Rows& out, const Schema& schema) {
 }
 
 void pg_cursors(Rows& out, const Schema&) {
-  for (const Cursor& one : out.environment.cursors()) out.add({one.name, one.statement, one.hold, false, false});
+  for (const Cursor& one : out.environment.cursors()) out.add({one.name, one.statement, one.hold, one.binary, one.scrolls});
 }
 
 void pg_prepared_statements(Rows& out, const Schema&) {
@@ -84,28 +86,17 @@ void pg_prepared_statements(Rows& out, const Schema&) {
 }
 
 /// "4MB" and "30s" in the unit that PostgreSQL counts them by; another value as it is.
-std::string in_unit(const std::string& value, std::string_view unit) {
-  struct Size {
-    std::string_view name;
-    double of;  // kilobytes, or milliseconds
-  };
-  static constexpr std::array sizes{Size{"kB", 1},        Size{"8kB", 8},       Size{"MB", 1024}, Size{"GB", 1 << 20},
-                                    Size{"TB", 1 << 30},  Size{"ms", 1},        Size{"s", 1000},  Size{"min", 60'000},
-                                    Size{"h", 3'600'000}, Size{"d", 86'400'000}};
-  const size_t digits = value.find_first_not_of("0123456789.");
-  const auto find = [](std::string_view name) { return std::ranges::find(sizes, name, &Size::name); };
-  const auto* const written = digits == std::string::npos ? sizes.end() : find(std::string_view{value}.substr(digits));
-  const auto* const wanted = find(unit);
-  if (digits == 0 || written == sizes.end() || wanted == sizes.end()) return value;
-  return std::to_string(static_cast<int64_t>(std::strtod(value.c_str(), nullptr) * written->of / wanted->of));
+std::string in_unit(const std::string& value, const SettingType& type) {
+  const auto amount = type.unit.empty() ? std::nullopt : type.number(value);
+  return amount ? type.digits(*amount) : value;
 }
 
 void pg_settings(Rows& out, const Schema&) {
   const Settings& settings = *out.environment.settings;
   const auto add = [&](const Setting& one) {
     const SettingType& type = one.type;
-    const std::string value = in_unit(settings.get(one.name).value_or(""), type.unit);
-    const std::string initial = in_unit(settings.initial(one.name).value_or(""), type.unit);
+    const std::string value = in_unit(settings.get(one.name).value_or(""), type);
+    const std::string initial = in_unit(settings.initial(one.name).value_or(""), type);
     out.add("name, setting, category, short_desc, context", {one.name, value, one.category, one.description, one.context});
     out.set("vartype, unit, enumvals", {type.name, or_null(type.unit), or_null(type.values)});
     out.set("min_val, max_val, boot_val, reset_val", {or_null(type.min), or_null(type.max), initial, initial});

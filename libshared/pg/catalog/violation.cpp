@@ -8,8 +8,7 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
-#include "pg/define/partition.hpp"
-#include "pg/define/partition_table.hpp"
+#include "pg/define/partition_parts.hpp"
 #include "pg/define/stored_expression.hpp"
 #include "pg/translate/expression_words.hpp"
 #include "pg/type/namespaces.hpp"
@@ -73,15 +72,37 @@ std::string failed_check_of(const sql::Table& table, std::string_view what) {
   const auto source = kept_words(what, table);  // the SQL that runs may differ from the stored one
   for (size_t i = 0; i < checks.size(); ++i) {
     const std::string& stored = checks[i].expression;
-    const bool is_it = sql::same_name(named[i].name, partition_check_name(what)) ||
+    const bool is_it = sql::same_name(named[i].name, sql::own_constraint_name(what)) ||
                        (source ? source == kept_words(stored, table) : define::is_same_sql(stored, what));
     if (is_it && !checks[i].serves_partitions) return named[i].name;
   }
   return {};
 }
 
+/// nullopt: the CHECK is not one that the changed table stores for a partition.
+std::optional<Violation> partition_violation(std::string_view what, const sql::Schema& schema, std::string_view changed) {
+  const sql::Table* const root = schema.find_table(root_of(schema, changed));
+  if (root == nullptr || !PartitionKey::of(*root)) return std::nullopt;
+  const std::vector<OwnConstraint> all = OwnConstraints{schema, *root}.all;
+  const auto own = std::ranges::find(all, what, &OwnConstraint::stored);
+  for (const Partition& one : partitions_of(schema, root->name)) {
+    if (own == all.end() || own->condition != one.condition || schema.find_table(one.name) == nullptr) continue;
+    const std::string quoted = relation_in_quotes(schema, one.name);
+    if (own->is_partition_key()) return Violation{fmt::format("no partition of relation {} found for row", quoted), one.name};
+    if (own->column.empty())
+      return of_constraint(fmt::format("new row for relation {} violates check", quoted), *schema.find_table(one.name),
+                           own->name);
+    return Violation{
+        .message = fmt::format(R"(null value in column "{}" of relation {} violates not-null constraint)", own->column, quoted),
+        .table = one.name,
+        .column = own->column};
+  }
+  return std::nullopt;
+}
+
 std::optional<Violation> check(std::string_view what, const sql::Schema& schema, std::string_view changed) {
-  if (what == PartitionKey{}.constraint() || what == PartitionKey{{.list = true}}.constraint()) {
+  if (auto own = partition_violation(what, schema, changed)) return own;
+  if (PartitionKey::strategy_of(what)) {
     const sql::Table* const table = schema.find_table(changed);
     const std::string name{changed}, quoted = relation_in_quotes(schema, name);
     if (Partition::find(schema, changed))
@@ -114,7 +135,7 @@ std::optional<Violation> exclusion_violation(const ErrorFacts& facts, const sql:
 }
 
 std::optional<Violation> foreign(Cause cause, const ErrorFacts& facts, const sql::Schema& schema, std::string_view changed) {
-  const auto is_child = [&](const sql::Table& table) { return sql::same_name(table.name, facts.table); };
+  const auto is_child = [&](const sql::Table& table) { return sql::same_name(root_of(schema, table.name), facts.table); };
   for (const ConstraintView& key : constraints_where(schema, Parentheses::all, is_child)) {
     if (key.parent == nullptr || !sql::same_name(key.parent->name, facts.parent) ||
         !are_columns(*key.table, key.columns, facts.columns) ||

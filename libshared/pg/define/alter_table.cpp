@@ -13,9 +13,13 @@
 #include "pg/define/key_orders.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/options.hpp"
+#include "pg/define/row_types.hpp"
 #include "pg/define/sequence.hpp"
+#include "pg/define/strict_columns.hpp"
 #include "pg/define/table_elements.hpp"
 #include "pg/define/targets.hpp"
+#include "pg/define/view_options.hpp"
+#include "pg/parse/layout.hpp"
 #include "pg/query/tree/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/expression_words.hpp"
@@ -24,13 +28,12 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/alter_table.hpp"
-#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg::define {
 
 namespace {
 
-/// Changes of how PostgreSQL stores or plans a table, and an owner among other changes.
+/// Changes of how PostgreSQL stores or plans a relation, and the owner of an index, which is its table's.
 constexpr std::array<std::string_view, 16> idle_changes{
     "AT_ChangeOwner",     "AT_SetRelOptions", "AT_ResetRelOptions", "AT_SetTableSpace",   "AT_SetLogged",  "AT_SetUnLogged",
     "AT_DropCluster",     "AT_ClusterOn",     "AT_DropOids",        "AT_SetAccessMethod", "AT_SetOptions", "AT_ResetOptions",
@@ -76,15 +79,33 @@ void check_no_equal_nulls(const sql::Table& table, const std::string& name, bool
 /// What has to follow an AlterTableCmd once the table is changed.
 std::optional<Definition::Step> step_after(const Text& text, const Node& change, const sql::Table& table) {
   const std::string_view kind = change["subtype"].text();
-  const auto is_disabled = [](const sql::Trigger* one) { return descriptor_of(*one).is_disabled; };
-  if ((kind == "AT_EnableTrigAll" || kind == "AT_EnableTrigUser") &&
-      std::ranges::any_of(text.schema().triggers_of(table.name), is_disabled))
-    return SwitchTrigger{};
   const sql::Column* const column = kind == "AT_AlterColumnType" ? table.find_column(change["name"].text()) : nullptr;
   if (column == nullptr) return std::nullopt;
   const std::string domain = domain_of(text, change["def"]["typeName"]).value_or(Domain{}).name;
   if (TypeDomains::of(text.schema(), declared_type(column->type).oid, domain).empty()) return std::nullopt;
   return AdoptDomain{column->name, domain};
+}
+
+/// A change of an attribute, for each table that is of the type.
+void add_steps_of_typed_tables(const Text& text, const Node& change, Part part, Definition& whole) {
+  for (const std::string& table : tables_of_type(text.schema(), whole.object, change["behavior"].text() == "DROP_CASCADE")) {
+    TableChanges changes{text.schema(), table, false};
+    changes.change(text, change, part);
+    whole.steps.emplace_back(PlainStep{changes.take()});
+  }
+}
+
+/// OF, NOT OF, and OWNER TO among other changes; nullopt: it is none of these.
+std::optional<Definition::Step> step_of_relation(const Text& text, const Node& change, const std::string& relation) {
+  const std::string_view kind = change["subtype"].text();
+  if (kind == "AT_AddColumn" || kind == "AT_DropColumn" || kind == "AT_AlterColumnType")
+    check_own_columns(text.schema(), relation);
+  if (kind != "AT_AddOf" && kind != "AT_DropOf" && kind != "AT_ChangeOwner") return std::nullopt;
+  change.skip();
+  if (kind != "AT_ChangeOwner") return SetRowType{change["def"] ? composite_named(text, change["def"]) : ""};
+  const std::string owner{change["newowner"]["rolename"].text()}, said = owner.empty() ? "CURRENT_USER" : sql::quote_name(owner);
+  return PlainStep{
+      AccessCommand{.sql = fmt::format("ALTER TABLE {} OWNER TO {}", sql::quote_name(relation), said), .owner = owner}};
 }
 
 }  // namespace
@@ -140,7 +161,7 @@ void TableChanges::end_retyping() {
   actions.erase(first, actions.end());
   const sql::Table* const stored = schema_.find_table(table.name);
   std::vector<Retranslation> dependents;
-  if (stored != nullptr && stored->id < temporary_ids) dependents = retyped_expressions(schema_, *stored, table);
+  if (stored != nullptr && !stored->sql.empty()) dependents = retyped_expressions(schema_, *stored, table);
   std::erase_if(dependents, [&](const Retranslation& one) {
     return std::ranges::any_of(
         actions, [&](const auto& action) { return sql::same_name(action.constraint, sql::name_within(table, one.name)); });
@@ -175,8 +196,7 @@ void TableChanges::add(const Element& element, bool if_not_exists) {
         {.sql = alter_ + "ADD COLUMN " + added, .column = if_not_exists ? column : "", .wanted = false, .adds_column = true});
   if (had_none) pass("DROP COLUMN " + sql::quote_name(no_columns));
   for (std::string& added : parts.constraints) {
-    if ((*element.node)["skip_validation"] && schema_.find_view(table.name) == nullptr)  // no partition
-      added = sql::with_validity(added, false);
+    if ((*element.node)["skip_validation"]) added = sql::with_validity(added, false);
     pass((sql::begins_with_word(added, "CHECK") ? "ADD CONSTRAINT " + plain_name(check_name((*element.node)["raw_expr"])) + " "
                                                 : "ADD ") +
          added);
@@ -202,12 +222,8 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
   const bool conditional = bool{node["missing_ok"]};
   const Node& given = node["def"];
   const bool cascades = node["behavior"].text() == "DROP_CASCADE";
-  const bool has_index = schema_.find_table_of_index(beside(schema_, table.name, name)) != nullptr;
-  const bool needs_ddb = kind == "AT_AlterColumnType" || kind == "AT_ColumnDefault" || kind.ends_with("NotNull") ||
-                         (kind == "AT_AddConstraint" && given["contype"].text() != "CONSTR_UNIQUE") ||
-                         (kind == "AT_DropConstraint" && !conditional && !has_index);
-  if (needs_ddb && table.id >= temporary_ids)  // SQLite keeps these by itself
-    unsupported("this change of a temporary table", part.begin, "say it in CREATE TABLE");
+  if (text.reading().strict) check_column_change(table, node);
+  if (kind == "AT_DropExpression") return drop_expression(name, conditional);
   if (kind == "AT_AddColumn" || kind == "AT_AddConstraint") return add({&text, &given}, conditional);
   if (kind == "AT_AlterColumnType") {
     retype(text, node, part);
@@ -243,11 +259,6 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
     action.sql = alter_ + "DROP CONSTRAINT " + sql::quote_name(action.constraint = name);
     std::erase_if(table.indexes, [&](const sql::Index& one) { return sql::same_name(sql::name_within(table, one.name), name); });
     checks_.erase(name), checks_.erase(beside(text.schema(), table.name, name));
-  } else if (kind.ends_with("TrigAll") || kind.ends_with("TrigUser")) {
-    action.trigger_switch =
-        DisableTriggers{.of_keys = kind == "AT_DisableTrigAll", .of_triggers = kind.starts_with("AT_Disable")};
-  } else if (kind.ends_with("Trig")) {
-    unsupported("ENABLE ALWAYS or REPLICA TRIGGER", part.begin);
   } else if (std::ranges::count(idle_changes, kind) == 0) {
     unsupported("ALTER TABLE ... " + text.text(part), part.begin);
   }
@@ -269,6 +280,12 @@ DomainRules TableChanges::domain_rules(const std::string& column) const {
 void TableChanges::leave_type(const Text& text, const sql::Column& before, const std::string& declared) {
   for (const std::string& action : DomainRules::of(schema_, table, before).changes_to({}, text, table)) change(text, action);
   if (auto value = retyped_default(text, *table.column(before.id), declared)) retyping_->defaults[before.id] = *std::move(value);
+}
+
+void TableChanges::drop_expression(const std::string& name, bool if_exists) {
+  const sql::Column* const column = table.find_column(name);
+  if (if_exists && column != nullptr && column->generated == sql::Generated::no) return command_.actions.push_back({});
+  pass("ALTER COLUMN " + plain_name(name) + " DROP EXPRESSION");
 }
 
 /// By adding it anew, which looks at the rows.
@@ -331,15 +348,17 @@ Command alter_table(const Text& text, const Node& root) {
   const std::string_view kind = root["objtype"].text();
   const bool of_table = kind == "OBJECT_TABLE" || kind == "OBJECT_MATVIEW", of_index = kind == "OBJECT_INDEX";
   const Node& relation = root["relation"];
-  Definition whole{.tag = of_table   ? "ALTER TABLE"
-                          : of_index ? "ALTER INDEX"
-                                     : "ALTER TYPE",
-                   .object = text.existing(relation),
-                   .if_exists = root["missing_ok"] && !of_index};
+  Definition whole{
+      .tag = CommandLayout::of(text).title, .object = text.existing(relation), .if_exists = root["missing_ok"] && !of_index};
   TableChanges changes{text.schema(), whole.object, whole.if_exists};
   std::vector<Definition::Step> last_steps;
+  const auto take_plain = [&] {
+    AlterCommand plain = changes.take();
+    plain.only = !relation["inh"];
+    return plain;
+  };
   const auto end_plain_steps = [&] {
-    if (AlterCommand plain = changes.take(); !plain.actions.empty()) whole.steps.emplace_back(PlainStep{std::move(plain)});
+    if (AlterCommand plain = take_plain(); !plain.actions.empty()) whole.steps.emplace_back(PlainStep{std::move(plain)});
   };
   const std::vector<Part> parts =
       text.items(text.behind_name(relation.offset()) + (text.word(text.behind_name(relation.offset())) == ")" ? 1 : 0));
@@ -347,19 +366,27 @@ Command alter_table(const Text& text, const Node& root) {
     const Node& change = root["cmds"].at(i);
     const Part part = i < parts.size() ? parts[i] : Part{};
     if (skips_change(change, whole.object, text.schema())) continue;
-    if (auto step = own_step(text, root, change)) {
+    if (auto of_view = view_step(text, root, change, part)) {
+      whole.steps.emplace_back(*std::move(of_view));
+    } else if (auto step = own_step(text, root, change)) {
       end_plain_steps();
       whole.steps.push_back(*std::move(step));
+      if (kind == "OBJECT_TYPE") add_steps_of_typed_tables(text, change, part, whole);
+    } else if (auto last = of_index ? std::nullopt : step_of_relation(text, change, whole.object)) {
+      last_steps.push_back(*std::move(last));
     } else if (of_table) {
       changes.change(text, change, part);
       if (auto later = step_after(text, change, changes.table)) last_steps.push_back(*std::move(later));
+    } else if ((of_index || kind == "OBJECT_SEQUENCE") && std::ranges::count(idle_changes, change["subtype"].text()) > 0) {
+      change.skip();
     } else {
-      unsupported(of_index ? "ALTER INDEX other than RENAME TO" : text.text({0, part.end}), part.begin);
+      unsupported(text.text({0, part.end}), part.begin);
     }
   }
-  if (whole.steps.empty() && last_steps.empty()) return changes.take();
+  if (whole.steps.empty() && last_steps.empty() && kind == "OBJECT_TABLE") return take_plain();
   end_plain_steps();
   std::ranges::move(last_steps, std::back_inserter(whole.steps));
+  if (whole.steps.empty()) return NoCommand{whole.tag};
   return DefineCommand{std::make_shared<const Definition>(std::move(whole))};
 }
 

@@ -21,6 +21,8 @@ class TableChanges {
   TableChanges(const sql::Schema& schema, const std::string& table, bool if_exists);
   /// Of an AlterTableCmd.
   void change(const Text& text, const Node& node, Part part);
+  /// Of one action in PostgreSQL's words.
+  void change(const Text& outer, const std::string& action);
   void add(const Element& element, bool if_not_exists = false);
   void add(const Unique& unique);
   /// UPDATE EXPRESSIONS: those of retranslation.hpp.
@@ -40,11 +42,10 @@ class TableChanges {
   void leave_type(const Text& text, const sql::Column& before, const std::string& declared);
   /// Those of a column that keeps its type.
   DomainRules domain_rules(const std::string& column) const;
-  /// Of one action in PostgreSQL's words.
-  void change(const Text& outer, const std::string& action);
   /// The changes of types, with what has to be written again for them.
   void end_retyping();
   std::string check_name(const Node& expression);
+  void drop_expression(const std::string& name, bool if_exists);
   void validate(const std::string& name);
   // identity.cpp
   void change_identity(const Text& text, const Node& node);

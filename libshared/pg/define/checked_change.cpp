@@ -5,13 +5,18 @@
 #include <algorithm>
 #include <vector>
 
-#include "pg/define/partition.hpp"
+#include "pg/define/names.hpp"
+#include "pg/define/partition_table.hpp"
+#include "pg/type/list_text.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/assignments.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/row/sqlite_versions.hpp"
+#include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/view_path.hpp"
 
 namespace ddb::pg {
 
@@ -36,28 +41,123 @@ std::string qualified_condition(const Partition& partition, const std::string& a
   return edits.apply();
 }
 
+/// Ends a CASE whose other branch is for the rows of the partition.
+std::string else_outside(const Partition& partition) {
+  const std::string message = "new row for relation \"" + partition.name + "\" violates partition constraint";
+  return fmt::format(" ELSE raise_error({}, '23514') END", sql::quote_text(message));
+}
+
+/// Keeps DO UPDATE from a row of another partition.
+void confine_upsert(const sql::ParsedStatement& s, const sql::UpsertClause& upsert, const Partition& partition,
+                    const std::string& alias, sql::Edits& edits) {
+  const std::string test = "CASE WHEN " + qualified_condition(partition, alias) + " THEN ";
+  if (upsert.where.empty())
+    return edits.insert(s.tokens[upsert.set.last - 1].end(), " WHERE " + test + "1" + else_outside(partition));
+  edits.insert(s.tokens[upsert.where.first].offset, test);
+  edits.insert(s.tokens[upsert.where.last - 1].end(), else_outside(partition));
+}
+
 /// SQLite knows no alias in RETURNING.
 void name_parent_in_returning(const sql::ParsedStatement& s, const Partition& partition, sql::Edits& edits) {
   for (const sql::SyntaxNode& node : s.tree().nodes()) {
     const size_t label = qualifier_of(node);
     if (node.span.first < s.head.dml.returning.first || label == sql::SyntaxNode::no_token) continue;
     if (sql::same_name(s.name(label), s.head.dml.table) && sql::source_named_at(s, label) == nullptr)
-      edits.replace(s.tokens[label].offset, s.tokens[label].end(), sql::quote_name(partition.parent));
+      edits.replace(s.tokens[label].offset, s.tokens[label].end(), sql::quote_name(partition.root));
   }
 }
 
-void turn_to_parent(const sql::ParsedStatement& s, const Partition& partition, sql::Edits& edits) {
+/// Has an INSERT name its columns, and give the partition's own DEFAULTs.
+void complete_columns(const sql::ParsedStatement& s, const sql::Table& table, const Partition& partition, sql::Edits& edits) {
   const sql::DmlHead& head = s.head.dml;
+  const bool gives_all = !head.has_columns && !head.default_values;
+  if (gives_all ? partition.columns.empty() : partition.defaults.empty()) return;
+  std::string names, values;
+  for (const sql::Column& column : table.columns) {
+    const bool has_own = partition.defaults.contains(column.name) && !is_named(head.column_names, column.name);
+    if (gives_all ? column.generated != sql::Generated::no : !has_own) continue;
+    append(names, sql::quote_name(column.name));
+    append(values, column.default_sql.empty() ? "NULL" : fmt::format("({})", sql::runnable_default(table, column)));
+  }
+  if (names.empty()) return;
+  const size_t first = std::max(head.target.last, head.alias_clause.last);
+  if (gives_all) return edits.insert(s.tokens[first].offset, "(" + names + ") ");
+  if (head.default_values)
+    return edits.replace(s.tokens[first].offset, s.tokens[first + 1].end(), fmt::format("({}) VALUES ({})", names, values));
+  edits.insert(s.tokens[head.columns.last].offset, ", " + names);
+  for (const sql::TokenSpan row : head.rows) edits.insert(s.tokens[row.last].offset, ", " + values);
+  if (!head.rows.empty()) return;
+  edits.insert(s.tokens[head.source.first].offset, "SELECT *, " + values + " FROM (");
+  edits.insert(s.tokens[head.source.last - 1].end(), ") WHERE 1");
+}
+
+/// Returns the condition of the partition, at or above this one, whose own index an upsert means.
+std::string arbiter_condition(const sql::ParsedStatement& s, const sql::UpsertClause& upsert, const sql::Schema& schema,
+                              const Partition& partition) {
+  std::vector<std::string> named;
+  for (const sql::TokenSpan term : sql::split_row(s, upsert.key_terms)) named.push_back(s.name(term.first));
+  for (const Partition& above : ancestors_of(schema, partition)) {
+    const sql::Table& table = *schema.find_table(above.name);
+    const auto is_listed = [&](const sql::KeyColumn& key) {
+      return table.column(key.column) != nullptr && is_named(named, table.column(key.column)->name);
+    };
+    for (const sql::Index& index : table.indexes)
+      if (index.unique && !is_inherited(index.id) && index.columns.size() == named.size() &&
+          std::ranges::all_of(index.columns, is_listed))
+        return above.condition;
+  }
+  return partition.condition;
+}
+
+/// Returns the mark by which rights on the partition count in place of those on its root. The root's policies give way only to its own.
+std::string partition_path(const sql::ParsedStatement& s, const sql::Schema& schema, const sql::Table& table,
+                           const Partition& partition, sql::ViewPaths& paths) {
+  const bool has_policies = sql::RowSecurity::of(schema, partition.name).enabled;
+  if (!has_policies && (!schema.access || partition.id >= temporary_ids || sql::RowSecurity::of(schema, partition.root).enabled))
+    return {};
+  if (s.head.dml.on_conflict != sql::OnConflict::none || descriptor_of(table).has_conflict_clause)
+    return {};  // REPLACE may delete rows of other partitions
+  const sql::ViewPath* const outer = sql::path_of_target(s, &paths);
+  if (outer != nullptr && !has_policies) return {};
+  const sql::DmlHead& head = s.head.dml;
+  sql::ViewPath path = outer != nullptr ? *outer : sql::ViewPath{.is_for_target = true};
+  path.is_lenient = !has_policies;
+  const auto use = [&](sql::Right right) { path.uses.push_back({partition.name, right}); };
+  const auto upserts = sql::upsert_clauses(s, head);
+  if (s.head.kind == sql::StatementKind::insert) use(sql::Right::insert);
+  if (s.head.kind == sql::StatementKind::erase) use(sql::Right::erase);
+  if (!head.set.empty() || !std::ranges::all_of(upserts, &sql::TokenSpan::empty, &sql::UpsertClause::set))
+    use(sql::Right::update);
+  const auto is_read = [&](const sql::SyntaxNode& node) {
+    if (!node.is(sql::NodeKind::column)) return false;
+    const size_t label = qualifier_of(node);
+    return label == sql::SyntaxNode::no_token || sql::same_name(s.name(label), head.alias.empty() ? table.name : head.alias);
+  };
+  if (!head.returning.empty() || s.tree().may_have(s.all(), is_read)) use(sql::Right::select);
+  return paths.add(std::move(path));
+}
+
+void turn_to_root(const sql::ParsedStatement& s, const sql::Schema& schema, const Partition& partition, sql::ViewPaths& paths,
+                  sql::Edits& edits) {
+  const bool has_path = sql::path_of_target(s, &paths) != nullptr;
+  const sql::DmlHead& head = s.head.dml;
+  const sql::Table& table = *schema.find_table(partition.name);
   const std::string alias = head.alias.empty() ? head.table : head.alias;
-  edits.replace(s.tokens[head.target.first].offset, s.tokens[head.target.last - 1].end(),
-                sql::quote_name(partition.parent) + (head.alias.empty() ? " AS " + sql::quote_name(alias) : ""));
+  const size_t name_end = s.tokens[head.target.last - 1].end();
+  edits.replace(s.tokens[head.target.first].offset, name_end,
+                sql::quote_name(partition.root) + partition_path(s, schema, table, partition, paths));
+  if (head.alias.empty())
+    edits.insert(has_path ? s.tokens[head.target.last].offset : name_end, " AS " + sql::quote_name(alias) + " ");
+  if (s.head.kind == sql::StatementKind::insert) complete_columns(s, table, partition, edits);
   if (!head.returning.empty()) name_parent_in_returning(s, partition, edits);
   for (const sql::UpsertClause& upsert : sql::upsert_clauses(s, head)) {
+    if (!upsert.set.empty()) confine_upsert(s, upsert, partition, alias, edits);
     if (upsert.key_terms.empty()) continue;
     // SQLite finds a partial index by its whole condition, and passes over one that the index lacks.
+    const std::string condition = arbiter_condition(s, upsert, schema, partition);
     const bool has_own = !upsert.key_where.empty();
-    if (has_own) edits.insert(s.tokens[upsert.key_where.first].offset, partition.condition + " AND (");
-    edits.insert(s.tokens[upsert.key.last - 1].end(), has_own ? ")" : " WHERE " + partition.condition);
+    if (has_own) edits.insert(s.tokens[upsert.key_where.first].offset, condition + " AND (");
+    edits.insert(s.tokens[upsert.key.last - 1].end(), has_own ? ")" : " WHERE " + condition);
   }
   if (s.head.kind == sql::StatementKind::insert) return;
   const size_t end = std::max({head.target.last, head.alias_clause.last, head.set.last, head.from.last, head.where.last});
@@ -67,23 +167,23 @@ void turn_to_parent(const sql::ParsedStatement& s, const Partition& partition, s
 
 }  // namespace
 
-SqlResult<std::optional<std::string>> checked_change(std::string_view sql, const sql::Schema& schema) {
+SqlResult<std::optional<CheckedChange>> checked_change(std::string_view sql, const sql::Schema& schema,
+                                                       const sql::ViewPaths* given) {
   const sql::ParsedStatement s = sql::parse_statement(sql);
   const sql::DmlHead& head = s.head.dml;
   const sql::Table* const table = schema.find_table(head.table);
   if (table == nullptr) return std::nullopt;
   sql::Edits edits{sql};
+  sql::ViewPaths paths = given != nullptr ? *given : sql::ViewPaths{};
   std::vector<std::string> checks;
   const auto upserts = head.rows.size() != 1 ? sql::upsert_clauses(s, head) : std::vector<sql::UpsertClause>{};
   if (!std::ranges::all_of(upserts, &sql::TokenSpan::empty, &sql::UpsertClause::set))
     checks.push_back("pg_affects(" + row_identity(s, upserts.front(), *table) + ")");
-  if (const auto partition = table->id < temporary_ids ? Partition::find(schema, head.table) : std::nullopt) {
-    turn_to_parent(s, *partition, edits);
-    const std::string message = "new row for relation \"" + partition->name + "\" violates partition constraint";
-    checks.push_back(s.head.kind == sql::StatementKind::erase
-                         ? "0"
-                         : fmt::format("CASE WHEN {} THEN 0 ELSE raise_error({}, '23514') END", partition->condition,
-                                       sql::quote_text(message)));
+  const auto partition = Partition::find(schema, head.table);
+  if (partition) {
+    turn_to_root(s, schema, *partition, paths, edits);
+    const bool deletes = s.head.kind == sql::StatementKind::erase;
+    checks.push_back(deletes ? "0" : "CASE WHEN " + partition->condition + " THEN 0" + else_outside(*partition));
   }
   if (checks.empty()) return std::nullopt;
   const size_t end = !head.returning.empty()     ? head.returning.last
@@ -91,7 +191,8 @@ SqlResult<std::optional<std::string>> checked_change(std::string_view sql, const
                                                  : s.tokens.size();
   edits.insert(s.tokens[end - 1].end(),
                fmt::format("{} {}", head.returning.empty() ? " RETURNING" : ",", fmt::join(checks, " + ")));
-  return edits.apply();
+  return CheckedChange{edits.apply(), partition ? partition->id : 0, partition && partition->ignores_keys,
+                       paths.all.empty() ? nullptr : std::make_shared<const sql::ViewPaths>(std::move(paths))};
 }
 
 }  // namespace ddb::pg

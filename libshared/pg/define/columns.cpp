@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "pg/query/bind/collations.hpp"
 #include "pg/query/bind/conversions.hpp"
 #include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
@@ -36,9 +37,9 @@ bool is_listed_in(std::string_view list, const std::string& name) { return list.
 /// Under ddb.strict it throws 42704 if PostgreSQL does not know the type either.
 bool needs_text_affinity(const Text& text, const Node& type) {
   constexpr std::string_view of_postgres =
-      " aclitem bit cid datemultirange int2vector int4multirange int8multirange jsonpath "
-      "macaddr8 nummultirange oidvector pg_lsn pg_snapshot refcursor regclass regcollation regdictionary regnamespace regoper "
-      "regoperator regproc regprocedure regrole regtype serial2 tid tsmultirange tstzmultirange txid_snapshot varbit xid xid8 "
+      " aclitem bit cid int2vector "
+      "macaddr8 oidvector pg_lsn pg_snapshot refcursor regclass regcollation regdictionary regnamespace regoper "
+      "regoperator regproc regprocedure regrole regtype serial2 tid txid_snapshot varbit xid xid8 "
       "xml ";
   constexpr std::string_view of_others =
       " any byte currency float32 float64 halfvec hugeint int1 int16 int3 int32 int64 long "
@@ -54,7 +55,10 @@ bool needs_text_affinity(const Text& text, const Node& type) {
 
 std::string type_declaration(const Text& text, const Node& type) {
   const Node& names = type["names"];
-  const std::string name{names.back().text()}, numbers = modifiers(type);
+  const std::string name{names.back().text()};
+  // A char without a length has one character. Without ddb.strict it has any number, as in SQLite.
+  const bool is_one_character = name == "bpchar" && type["typmods"] && modifiers(type).empty() && text.reading().strict;
+  const std::string numbers = is_one_character ? "(1)" : modifiers(type);
   const bool array = bool{type["arrayBounds"]}, own = names.at(0).text() == "pg_catalog";
   type["typmods"].skip();
   if (std::string made = own ? "" : made_declaration(text.schema(), text.named(names), array); !made.empty())
@@ -102,21 +106,20 @@ std::string declaration(const Text& text, const Node& type, const Node& collatio
                        depth + 1);
   }
   std::string out = type_declaration(text, type);
-  const std::string_view name = collation["collname"].back().text();
-  const bool is_shown = (name == "C" || name == "POSIX") && is_text(checked_type(out));  // they sort as the default does
-  if (const std::string language = is_shown ? std::string{name} : language_collation(name); !language.empty())
-    out.insert(std::min(out.find('('), out.size()), std::string{collation_word} + sql::quote_name(language));
+  const auto order = queries::find_collation_named(text.schema(), text.reading().path, collation["collname"]);
+  const uint32_t declared = declared_type(out).oid;
+  if (queries::is_collatable(declared)) return declared_with(std::move(out), order.value_or(""));
+  if (collation && order && text.reading().strict)
+    stop("42804", "collations are not supported by type " + queries::words_of(declared), collation.offset());
   return out;
 }
 
 std::string own_collation(const Node& names) {
-  const std::string_view name = names.back().text();
-  const bool by_bytes = name.empty() || name == "default" || name == "C" || name == "POSIX" || name == "ucs_basic";
-  return by_bytes || !language_collation(name).empty() ? "" : " COLLATE " + plain_name(name);
+  return !names || queries::find_collation_named({}, {}, names) ? "" : " COLLATE " + plain_name(names.back().text());
 }
 
 std::string with_collation(const std::string& declaration, const Node& collation) {
-  const std::string own = own_collation(collation["collname"]);
+  const std::string own = declared_type(declaration).collation.empty() ? own_collation(collation["collname"]) : "";
   return own.empty() ? with_order(declaration) : declaration + own;
 }
 

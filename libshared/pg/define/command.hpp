@@ -14,6 +14,7 @@
 #include "pg/translate/routine.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/error.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {
@@ -50,9 +51,10 @@ struct ShowCommand {
 struct ResetCommand {
   std::string name;  // "all"
 };
-/// DISCARD TEMP, or ALL.
+/// DISCARD TEMP, SEQUENCES or ALL.
 struct DiscardCommand {
   bool all = false;
+  bool only_sequences = false;
 };
 /// How sessions begin from now on.
 struct DefaultsCommand {
@@ -141,19 +143,19 @@ struct DisableTriggers {
   bool of_keys = false;
   bool of_triggers = false;
   uint64_t by = sql::everybody;  // the role that has said so
+  bool as_replica = false;       // by session_replication_role
 
   bool operator==(const DisableTriggers&) const = default;
 };
 /// ALTER TABLE, one change after the other.
 struct AlterCommand {
   struct Action {
-    std::string sql;                                     // empty: it changes nothing here
-    std::string column;                                  // with IF EXISTS or IF NOT EXISTS: which, or which constraint
-    bool wanted = true;                                  // whether it has to be there
-    std::string constraint = {};                         // to be dropped; a UNIQUE one is an index
-    std::string dropped = {};                            // a column
-    std::string new_name = {};                           // of the constraint, which stays then
-    std::optional<DisableTriggers> trigger_switch = {};  // instead of all that
+    std::string sql;                        // empty: it changes nothing here
+    std::string column;                     // with IF EXISTS or IF NOT EXISTS: which, or which constraint
+    bool wanted = true;                     // whether it has to be there
+    std::string constraint = {};            // to be dropped; a UNIQUE one is an index
+    std::string dropped = {};               // a column
+    std::string new_name = {};              // of the constraint, which stays then
     std::string index = {};                 // that `sql` makes, from its ON on; a number behind its name if that is taken
     std::vector<std::string> retyped = {};  // columns
     std::string renamed = {};               // a column
@@ -167,6 +169,7 @@ struct AlterCommand {
   std::string table;
   bool if_exists = false;
   std::vector<Action> actions;
+  bool only = false;  // not its partitions
 };
 struct RenameIndexCommand {
   std::string index;
@@ -185,9 +188,18 @@ struct DatabaseCommand {
   std::string owner = {};  // empty: whoever makes it
   bool creates = false;
   bool if_exists = false;
-  bool alters = false;      // gives it to the owner
-  std::string source = {};  // the TEMPLATE to copy; empty: none
-  std::string locale = {};  // a language's order that was asked for, and is ignored; empty: none
+  bool alters = false;                                  // gives it to the owner
+  std::string source = {};                              // the TEMPLATE to copy; empty: none
+  std::optional<sql::CollationDescriptor> locale = {};  // nullopt: none was given
+};
+/// CREATE or DROP COLLATION, or REFRESH VERSION of one or of the database.
+struct CollationCommand {
+  enum class Kind : uint8_t { create, drop, refresh };
+  Kind kind = Kind::create;
+  std::vector<std::string> names = {};       // stored ones; of ALTER DATABASE: the database
+  sql::CollationDescriptor definition = {};  // of CREATE
+  bool conditional = false;                  // IF EXISTS, IF NOT EXISTS
+  bool cascades = false;
 };
 /// CREATE or DROP EXTENSION, of those in type/extensions.hpp.
 struct ExtensionCommand {
@@ -229,6 +241,7 @@ struct ReindexCommand {
 /// Nothing needs doing here.
 struct NoCommand {
   std::string tag;
+  std::string notice = {};
 };
 struct ConstraintsCommand {
   bool defer = true;                    // SET CONSTRAINTS ALL
@@ -249,12 +262,18 @@ struct CopyCommand {
   char escape = '"';
   std::string null = "\\N";
   std::string encoding = {};  // empty: the client's
+  bool matches_header = false;
+  bool quotes_all = false;  // FORCE_QUOTE *
+  std::vector<std::string> force_quote = {}, force_not_null = {}, force_null = {};
+  std::string filter = {};                       // of WHERE: a query that returns a row if the condition holds
+  std::vector<std::string> filter_columns = {};  // whose texts are its parameters
 };
 struct DeclareCommand {
   std::string cursor;
-  std::string query;  // PostgreSQL's
-  bool hold = false;  // it outlives its transaction
-  bool scrolls = false;
+  std::string query;                 // PostgreSQL's
+  bool hold = false;                 // it outlives its transaction
+  std::optional<bool> scrolls = {};  // SCROLL or NO SCROLL
+  bool binary = false;
 };
 struct FetchCommand {
   enum class Way : uint8_t { forward, backward, absolute, relative };
@@ -274,7 +293,8 @@ struct PrepareCommand {
 };
 struct ExecuteCommand {
   std::string name;
-  std::vector<std::string> values;  // expressions
+  std::vector<std::string> values;   // expressions
+  std::string head = {}, tail = {};  // what CREATE TABLE ... AS has around it
 };
 struct DeallocateCommand {
   std::string statement;  // empty: all
@@ -290,7 +310,7 @@ using Command =
                  DiscardCommand, ScriptCommand, CreateCommand, TruncateCommand, DropCommand, SequenceCommand, AlterCommand,
                  RenameIndexCommand, NoCommand, ConstraintsCommand, CopyCommand, DeclareCommand, FetchCommand, CloseCommand,
                  CreateAsCommand, PrepareCommand, ExecuteCommand, DeallocateCommand, DatabaseCommand, SchemaCommand,
-                 ExtensionCommand, TypeCommand, ListenCommand, NotifyCommand, RoutineCommand, DomainCommand, MaterializedCommand,
-                 AccessCommand, DoCommand, DefaultsCommand, ReindexCommand, DefineCommand>;
+                 ExtensionCommand, CollationCommand, TypeCommand, ListenCommand, NotifyCommand, RoutineCommand, DomainCommand,
+                 MaterializedCommand, AccessCommand, DoCommand, DefaultsCommand, ReindexCommand, DefineCommand>;
 
 }  // namespace ddb::pg

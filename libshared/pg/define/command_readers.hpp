@@ -25,7 +25,8 @@ struct CommandKind {
 };
 using CommandKinds = std::vector<CommandKind>;
 /// Each is in the file of its name. The first line that fits counts.
-extern const CommandKinds session_commands, query_commands, routine_commands, database_commands, type_commands;
+extern const CommandKinds idle_commands, collation_commands, session_commands, query_commands, routine_commands,
+    database_commands, type_commands;
 
 inline DefinitionSource source_of(const Reading& reading) { return {reading.text, reading.schema, reading.path}; }
 inline bool says(const Node& node, std::string_view member) { return static_cast<bool>(node[member]); }

@@ -13,6 +13,7 @@
 #include "pg/define/shown_expression.hpp"
 #include "pg/define/stored_expression.hpp"
 #include "pg/define/table_elements.hpp"
+#include "pg/query/bind/collations.hpp"
 #include "pg/query/bind/result_name.hpp"
 #include "pg/query/rewrite/forms.hpp"
 #include "pg/query/tree/build.hpp"
@@ -114,10 +115,15 @@ IndexKey index_key(const Text& text, const Node& key, Part part, const sql::Tabl
   const bool is_ordered = use == KeyUse::plain ? key["name"] && (words.method.empty() || words.method == "hash")
                                                : use != KeyUse::exclusion || !is_range(value.type());
   if (use == KeyUse::unique && key["expr"] && value.kind.exact) value = queries::ordered(std::move(value));
-  const std::string type_order = is_ordered && !key["collation"] ? sql::collate_clause(key_order(text.schema(), value.kind)) : "";
+  const auto named = queries::find_collation_named(text.schema(), text.reading().path, key["collation"]);
+  if (named && key["collation"] && *named != queries::chosen_collation(value.kind))
+    words.columns.back().collation = named->empty() ? "default" : *named;
+  std::string type_order = is_ordered ? key_order(text.schema(), value.kind, words, words.columns.size() - 1) : "";
+  if ((!key["name"] || table.id >= temporary_ids) && sql::has_byte_equality(type_order)) type_order.clear();
+  const std::string collation = named ? sql::collate_clause(type_order) : own_collation(key["collation"]);
   if (const sql::Column* const column = table.find_column(key["name"].text()); use == KeyUse::equal_nulls)
     value = column != nullptr ? queries::with_equal_nulls(*column) : queries::with_equal_nulls(std::move(value));
-  return {print(value) + own_collation(key["collation"]) + type_order + (order == "SORTBY_DESC" ? " DESC" : ""), value.type()};
+  return {print(value) + collation + (order == "SORTBY_DESC" ? " DESC" : ""), value.type()};
 }
 
 void check_may_exclude(const sql::Table& table) {
@@ -139,7 +145,6 @@ std::vector<std::string> storage_options(const Text& text, const Node& list) {
 
 Unique exclusion_of(const Text& text, const Node& node, const sql::Table& table) {
   check_may_exclude(table);
-  if (text.schema().find_view(table.name) != nullptr) unsupported("EXCLUDE on a partition", node.offset());
   sql::IndexWords words{.method = method_of(node["access_method"]),
                         .included = names_of(node["including"]),
                         .options = storage_options(text, node["options"])};

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "pg/define/definition_readers.hpp"
+#include "pg/define/row_types.hpp"
 #include "pg/define/table_elements.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/lexer.hpp"
@@ -54,10 +55,16 @@ Command create_table(const Text& text, const Node& root) {
   const OnCommit later = at_commit(root["oncommit"], made.name, made.temporary);
   if (root["partbound"]) return DefineCommand{std::make_shared<const Definition>(partition_of(text, root))};
   if (root["inhRelations"]) unsupported("INHERITS", "LIKE copies the columns of a table");
-  if (root["ofTypename"]) unsupported("CREATE TABLE ... OF a type", root["ofTypename"].offset(), "list the columns");
   std::vector<Element> elements;
-  for (const Node& element : root["tableElts"]) elements.push_back({&text, &element});
+  const std::string type = root["ofTypename"] ? composite_named(text, root["ofTypename"]) : "";
+  std::optional<Parsed> of_type;
+  if (!type.empty())
+    for (const Node& column : of_type.emplace(table_with_attributes(text, type, root["tableElts"]), text).root()["tableElts"])
+      elements.push_back({&of_type->text(), &column});
+  for (const Node& element : root["tableElts"])
+    if (!of_type || !element.is("ColumnDef")) elements.push_back({&text, &element});
   CreateCommand out = create_table(text, made, elements);
+  if (of_type) out.sql = sql::with_row_type(out.sql, type);
   out.at_commit = later;
   if (root["partspec"]) return DefineCommand{std::make_shared<const Definition>(partitioned_table(text, root, std::move(out)))};
   return out;

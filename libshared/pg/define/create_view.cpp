@@ -9,6 +9,7 @@
 #include "pg/define/create_table.hpp"
 #include "pg/define/domain_rules.hpp"
 #include "pg/define/targets.hpp"
+#include "pg/define/view_options.hpp"
 #include "pg/parse/folding.hpp"
 #include "pg/parse/layout.hpp"
 #include "pg/parse/respelling.hpp"
@@ -42,10 +43,7 @@ std::string result_declaration(const Kind& kind, const sql::Schema& schema) {
   if (has_numeric_ends(kind.type)) return keeping_zeros(std::string{type.name});
   if (is_integer(kind.type) || is_real(kind.type) || type.category == 'D') return std::string{type.name};
   std::string declared = type.category == 'A' ? std::string{type.name} : as_declared(type_words(kind.type, kind.modifier));
-  if (const std::string language = kind.ascii_case && is_text(kind.type) ? "C" : language_collation(kind.collation);
-      !language.empty())
-    declared.insert(std::min(declared.find('('), declared.size()), std::string{collation_word} + sql::quote_name(language));
-  return declared;
+  return declared_with(std::move(declared), queries::is_collatable(kind.type) ? queries::chosen_collation(kind) : "");
 }
 
 std::string result_column(const Text& text, const std::string& name, const Kind& kind, bool keeps_domains) {
@@ -73,19 +71,23 @@ bool means_the_same(const Text& text, Part query) {
          });
 }
 
-/// The statements that give a view the options of its WITH, in place of those of the view that it replaces.
-std::vector<std::string> option_statements(const Node& options, const std::string& name, const sql::Schema& schema) {
-  const sql::View* const replaced = schema.find_view(name);
-  std::string value = replaced != nullptr && schema.access && schema.access->is_invoker_view(replaced->id) ? "false" : "";
-  options.skip();
-  for (const Node& option : options) {
-    if (option["defname"].text() != "security_invoker")
-      unsupported(fmt::format("a view with {}", option["defname"].text()), option.offset());
-    const Node& given = option["arg"];
-    value = !given ? "true" : given["names"] ? given["names"].back().text() : given.text();
-  }
-  if (value.empty()) return {};
-  return {fmt::format("ALTER VIEW {} SET (security_invoker = {})", sql::quote_name(name), sql::quote_text(value))};
+/// Returns " AS " and the query of CREATE RECURSIVE VIEW.
+std::string recursive_view_body(const Text& text, const Node& root, Part query) {
+  const std::string whole =
+      fmt::format("WITH RECURSIVE {0}({1}) AS ({2}\n) SELECT {1} FROM {0}", sql::quote_name(root["view"]["relname"].text()),
+                  name_list(names_of(root["aliases"])), text.words(query));
+  return " AS " + view_body(must(unplaced(stored_query(whole, text.reading(), true))), text.reading());
+}
+
+/// A view that is replaced keeps its DEFAULTs, but not its options.
+std::string with_defaults_of(const sql::View& replaced, const std::string& create) {
+  const sql::ViewText& before = sql::query_of(replaced);
+  if (before.options.defaults.empty()) return create;
+  const std::vector<std::string> were = before.column_names();
+  sql::ViewOptions kept;
+  for (const std::string& name : sql::ViewText::decode(create).column_names())
+    kept.defaults.emplace_back(before.options.default_at(static_cast<size_t>(std::ranges::find(were, name) - were.begin())));
+  return sql::with_view_options(create, kept);
 }
 
 /// Of an IntoClause: a table of the query's types, and an INSERT.
@@ -144,11 +146,13 @@ std::string view_text(const Text& text, const std::string& head, Part query) {
 Command create_view(const Text& text, const Node& root) {
   const Node& relation = root["view"];
   const CommandLayout layout = CommandLayout::of(text);
-  if (layout.is_recursive) unsupported("CREATE RECURSIVE VIEW", 0, "write WITH RECURSIVE in its query");
-  if (root["withCheckOption"].text() != "NO_CHECK_OPTION") unsupported("WITH CHECK OPTION");
+  ChangeView options = view_options(root["options"]);
+  if (const std::string_view check = root["withCheckOption"].text(); check != "NO_CHECK_OPTION")
+    options.check = check == "LOCAL_CHECK_OPTION" ? sql::ViewOptions::Check::local : sql::ViewOptions::Check::cascaded;
   root["query"].skip();
-  const std::string body = view_text(text, "", layout.query);
-  const bool temporary = text.is_temporary(relation) || names_temporary(body, text.schema());
+  const std::string body =
+      layout.is_recursive ? recursive_view_body(text, root, layout.query) : view_text(text, "", layout.query);
+  const bool temporary = text.is_temporary(relation) || names_temporary("CREATE VIEW v" + body, text.schema());
   if (temporary && !text.is_temporary(relation) && relation["schemaname"])
     stop("42P16", "cannot create temporary relation in non-temporary schema");
   std::string name = text.new_name(sql::ObjectKind::view, relation, bool{root["replace"]});
@@ -157,8 +161,14 @@ Command create_view(const Text& text, const Node& root) {
     name = text.new_name(text.new_identity(sql::ObjectKind::view, relation["schemaname"].text(), relation["relname"].text()));
   const std::string head = (temporary ? "CREATE TEMP VIEW " : "CREATE VIEW ") + plain_name(name) + column_list(root["aliases"]);
   std::string sql = sql::as_ordinary_view(head + body);
-  std::vector<std::string> after = option_statements(root["options"], name, text.schema());
-  if (temporary) after.clear();  // it always runs with the caller's rights
+  const sql::View* const replaced = text.schema().find_view(name);
+  if (replaced != nullptr) sql = with_defaults_of(*replaced, sql);
+  if (options.barrier || options.check)
+    sql = changed_view({.name = name, .sql = sql, .identity = {sql::ObjectKind::view}}, options, text.schema());
+  const bool was_invoker = replaced != nullptr && text.schema().access && text.schema().access->is_invoker_view(replaced->id);
+  std::vector<std::string> after;
+  // A temporary view always runs with the caller's rights.
+  if (!temporary && options.invoker.value_or(false) != was_invoker) after.push_back(invoker_statement(name, !was_invoker));
   if (!root["replace"]) return CreateCommand{.sql = std::move(sql), .after = std::move(after)};
   // The new query has to be good before the old one goes.
   return ScriptCommand{"CREATE VIEW",
@@ -167,15 +177,36 @@ Command create_view(const Text& text, const Node& root) {
                        std::move(after)};
 }
 
+sql::Table shape_of(const Text& text, const std::string& query) {
+  sql::Table out;
+  for (const StoredQuery stored = must(unplaced(stored_query(query, text.reading(), false)));
+       const auto& [name, kind] : stored.columns) {
+    const std::string type = kind.type == oid::unknown ? "" : result_declaration(kind, text.schema());
+    out.columns.push_back({.id = out.next_column_id++, .name = name, .type = type, .default_sql = {}, .missing = {}});
+    append(out.sql, fmt::format("{} {}text", sql::quote_name(name), kind.domain.empty() ? "" : sql::domain_clause(kind.domain)));
+  }
+  out.sql = "CREATE TABLE t (" + out.sql + ")";
+  return out;
+}
+
 Command create_as(const Text& text, const Node& root) {
   const Node& into = root["into"];
-  if (!root["query"].is("SelectStmt")) unsupported("CREATE TABLE ... AS EXECUTE");
   root["query"].skip();
   const Part query = CommandLayout::of(text).query;
+  if (const Node& execute = root["query"]; execute.is("ExecuteStmt")) {
+    ExecuteCommand out{std::string{execute["name"].text()}, {}, text.text({0, query.begin}), text.text({query.end, text.end()})};
+    for (const Part value : execute["params"] ? text.list_at(query.begin) : std::vector<Part>{})
+      out.values.push_back(text.text(value));
+    return root.skip(), out;
+  }
   const bool is_table = root["objtype"].text() != "OBJECT_MATVIEW";
   CreateAsCommand table = table_of_query(text, into, text.words(query), bool{root["if_not_exists"]}, is_table);
   if (is_table) return table;
-  const std::string head = "CREATE VIEW " + sql::quote_name(query_name(table.table)) + column_list(into["colNames"]);
+  std::vector<std::string> names;  // the client may have given only the first ones
+  for (const auto declared = sql::TableDescriptor::decode(table.definition); const auto& column : declared.columns)
+    names.push_back(column.name);
+  const std::string head =
+      "CREATE VIEW " + sql::quote_name(query_name(table.table)) + (into["colNames"] ? " (" + name_list(names) + ")" : "");
   const std::string view = view_text(text, head, query);
   if (names_temporary(view, text.schema())) stop("0A000", "materialized views must not use temporary tables or views");
   return MaterializedCommand{.names = {table.table}, .table = table, .view = view, .conditional = table.conditional};

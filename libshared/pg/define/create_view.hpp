@@ -10,6 +10,8 @@ namespace ddb::pg::define {
 
 /// `head`: up to its AS, in SQLite's words. `query`: PostgreSQL's.
 std::string view_text(const Text& text, const std::string& head, Part query);
+/// A table that could hold the rows of a query. It has only columns, and a text with their domains.
+sql::Table shape_of(const Text& text, const std::string& query);
 Command create_view(const Text& text, const Node& root);
 /// CREATE TABLE ... AS, and CREATE MATERIALIZED VIEW.
 Command create_as(const Text& text, const Node& root);

@@ -2,6 +2,7 @@
 
 #include "pg/define/command_readers.hpp"
 #include "pg/define/definition.hpp"
+#include "pg/define/locales.hpp"
 #include "pg/parse/layout.hpp"
 #include "pg/type/extensions.hpp"
 #include "sql/access/password.hpp"
@@ -27,21 +28,20 @@ std::string database_option(const Node& node, std::string_view name) {
   return {};
 }
 
-/// The locale that would order the texts, unless it orders by bytes, as ddb does. Nearly every dump names one that its
-/// server has inherited, and must still load.
-std::string ignored_locale(const Node& node, const Reading& reading) {
-  const std::string provider = sql::to_lower(database_option(node, "locale_provider"));
-  const bool is_icu = provider == "icu" || !database_option(node, "icu_locale").empty();
-  std::string locale = database_option(node, is_icu ? "icu_locale" : "lc_collate");
-  if (locale.empty()) locale = database_option(node, "locale");
-  const std::string name = sql::to_lower(locale);
-  if (provider == "builtin" || name.empty() || name == "c" || name == "posix" || name.starts_with("c.")) return {};
-  if (reading.strict) unsupported("a database with the locale " + locale, "leave the locale out, and give columns a COLLATE");
-  return locale;
+std::optional<sql::CollationDescriptor> locale_of_database(const Node& node) {
+  const auto or_locale = [&](std::string_view name) {
+    const std::string own = database_option(node, name);
+    return own.empty() ? database_option(node, "locale") : own;
+  };
+  define::LocaleOptions options{sql::to_lower(database_option(node, "locale_provider")), or_locale("lc_collate"),
+                                or_locale("lc_ctype")};
+  if (options.provider.empty() && !database_option(node, "icu_locale").empty()) options.provider = "icu";
+  if (!or_locale("icu_locale").empty()) options.icu_locale = or_locale("icu_locale");
+  return define::database_locale_from(std::move(options));
 }
 
-Command create_database(const Node& node, const Reading& reading) {
-  DatabaseCommand out{.name = text_of(node, "dbname"), .creates = true, .locale = ignored_locale(node, reading)};
+Command create_database(const Node& node, const Reading&) {
+  DatabaseCommand out{.name = text_of(node, "dbname"), .creates = true, .locale = locale_of_database(node)};
   for (const Node& option : node["options"]) {
     const std::string_view name = option_name(option);
     const std::string value = sql::to_lower(option["arg"].text());
@@ -79,10 +79,12 @@ Command create_schema(const Node& node, const Reading& reading) {
                     .creates = true,
                     .conditional = says(node, "if_not_exists"),
                     .owner = owner};
-  if (out.names.front().empty()) unsupported("a schema that is called as the current user", "give it a name");
   node["schemaElts"].skip();
   const SourceText source{reading.text};
-  for (const Extent element : schema_elements(source)) out.elements.push_back(source.text(element));
+  const std::vector<Extent> elements = schema_elements(source);
+  for (const char* const kind : {"CreateSeqStmt", "CreateStmt", "ViewStmt", "IndexStmt", "CreateTrigStmt", "GrantStmt"})
+    for (size_t i = 0; i < elements.size(); ++i)
+      if (node["schemaElts"].at(i).is(kind)) out.elements.push_back(source.text(elements[i]));
   return out;
 }
 
@@ -135,7 +137,7 @@ Command roles_or_rights(const Node& node, const Reading& reading) {
       .sql = edits.apply(), .owner = role_name(node["cmds"].at(0)["newowner"]), .renamed = text_of(node, "subname")};
   const auto kind = sql::access_statement(sql::parse_statement(out.sql));
   if (!kind) unsupported("this change of rights");
-  out.tag = kind->tag;
+  out.tag = node["objtype"].text() == "OBJECT_MATVIEW" ? "ALTER MATERIALIZED VIEW" : kind->tag;
   for (const Node& option : node["options"])
     out.hashed = out.hashed || (option_name(option) == "password" && sql::is_md5_verifier(option["arg"].text()));
   return out;
@@ -155,7 +157,7 @@ bool alters_access(const Node& node) {
   const Node& change = node["cmds"].at(0);
   if (node["cmds"].size() != 1 || kind == "OBJECT_INDEX" || kind == "OBJECT_TYPE") return false;
   const std::string_view option = change["def"].at(0)["defname"].text();
-  return change["subtype"].text() == "AT_ChangeOwner" || option == "audit" || option == "security_invoker";
+  return change["subtype"].text() == "AT_ChangeOwner" || option == "audit";
 }
 
 const CommandKinds database_commands{

@@ -14,39 +14,11 @@ namespace ddb::pg::define {
 
 namespace {
 
-[[noreturn]] void no_such_partitions(const std::string& what) {
-  unsupported(what, "leave the table whole: ddb divides every table into ranges by its primary key");
-}
-
-std::vector<PartitionBound::Value> written_values(const Node& values, size_t offset, const DefinitionSource& source) {
-  using Kind = PartitionBound::Value::Kind;
-  std::vector<PartitionBound::Value> out;
-  for (const DefinitionSource::Part part : source.list_at(offset)) {
-    const std::string_view word = values.at(out.size())["fields"].back().text();
-    if (word == "minvalue" || word == "maxvalue") out.push_back({word == "minvalue" ? Kind::minimum : Kind::maximum});
-    else out.push_back({Kind::given, source.text(part)});
-  }
-  return out;
-}
-
-PartitionBound written_bound(const Node& bound, const DefinitionSource& source) {
-  const std::string_view strategy = bound["strategy"].text();
-  if (strategy == "h") no_such_partitions("a hash partition");
-  if (strategy == "l") return PartitionBound{.listed = written_values(bound["listdatums"], bound.offset(), source)};
-  if (strategy != "r") return PartitionBound{};
-  return PartitionBound{.from = written_values(bound["lowerdatums"], bound.offset(), source),
-                        .to = written_values(bound["upperdatums"], source.behind_list(bound.offset()), source)};
-}
-
-/// Of a CreateStmt that is partitioned, or a partition.
-Definition new_table(const Text& text, const Node& root) {
-  if (root["partspec"] && root["partbound"]) no_such_partitions("a partition that has partitions");
-  if (text.is_temporary(root["relation"])) no_such_partitions("partitioning a temporary table");
-  root["partspec"].skip(), root["partbound"].skip();
-  const std::string name =
-      text.new_name(root["partbound"] ? sql::ObjectKind::partition : sql::ObjectKind::table, root["relation"]);
-  return {.tag = "CREATE TABLE", .object = name, .created = name, .if_not_exists = bool{root["if_not_exists"]}};
-}
+constexpr std::pair<std::string_view, sql::TriggerState> trigger_switches[]{
+    {"AT_EnableTrig", sql::TriggerState::origin},         {"AT_DisableTrig", sql::TriggerState::disabled},
+    {"AT_EnableTrigAll", sql::TriggerState::origin},      {"AT_DisableTrigAll", sql::TriggerState::disabled},
+    {"AT_EnableTrigUser", sql::TriggerState::origin},     {"AT_DisableTrigUser", sql::TriggerState::disabled},
+    {"AT_EnableReplicaTrig", sql::TriggerState::replica}, {"AT_EnableAlwaysTrig", sql::TriggerState::always}};
 
 std::optional<Definition::Step> changed_attribute(const Node& change, const DefinitionSource& source) {
   using Kind = ChangeAttribute::Kind;
@@ -85,38 +57,6 @@ Definition dropped_policy(const Node& drop, const DefinitionSource& source) {
 
 }  // namespace
 
-Definition partitioned_table(const Text& text, const Node& root, CreateCommand plain) {
-  Definition out = new_table(text, root);
-  const Node& partitioning = root["partspec"];
-  const std::string strategy = sql::to_lower(partitioning["strategy"].text());
-  if (strategy == "hash") no_such_partitions("PARTITION BY HASH");
-  if (strategy != "list" && strategy != "range") stop("22023", "unrecognized partitioning strategy \"" + strategy + "\"");
-  PartitionKey key{{.list = strategy == "list"}};
-  for (const Node& part : partitioning["partParams"]) {
-    if (part["expr"] || part["collation"] || part["opclass"])
-      no_such_partitions("an expression, collation or operator class in a partition key");
-    key.columns.emplace_back(part["name"].text());
-  }
-  out.steps.emplace_back(PlainStep{std::move(plain)});
-  out.steps.emplace_back(PartitionBy{std::move(key)});
-  return out;
-}
-
-Definition partition_of(const Text& text, const Node& root) {
-  Definition out = new_table(text, root);
-  out.object = text.existing(root["inhRelations"].at(0));
-  out.steps.emplace_back(AddPartition{.name = out.created, .bound = written_bound(root["partbound"], text)});
-  TableChanges changes{text.schema(), out.created, false};
-  changes.table.columns = table_named(text.schema(), out.object).columns;
-  for (const Node& element : root["tableElts"]) {
-    if (element.is("ColumnDef"))
-      stop("0A000", "options of a partition's own columns are not supported", "write a constraint of the table instead");
-    changes.add({&text, &element});
-  }
-  if (root["tableElts"]) out.steps.emplace_back(PlainStep{changes.take()});
-  return out;
-}
-
 std::optional<Definition::Step> own_step(const Text& text, const Node& root, const Node& change) {
   const std::string_view kind = change["subtype"].text(), object = root["objtype"].text();
   if (const Node& given = change["def"]; kind == "AT_AlterConstraint" || given["indexname"]) {
@@ -127,8 +67,9 @@ std::optional<Definition::Step> own_step(const Text& text, const Node& root, con
     return AdoptIndex{std::string{given["indexname"].text()}, name, given["contype"].text() == "CONSTR_PRIMARY", deferrable,
                       deferred};
   }
-  if (kind == "AT_EnableTrig" || kind == "AT_DisableTrig")
-    return change.skip(), SwitchTrigger{std::string{change["name"].text()}, kind == "AT_DisableTrig"};
+  if (const auto state = look_up(trigger_switches, kind))
+    return change.skip(),
+           SwitchTrigger{std::string{change["name"].text()}, *state, kind.ends_with("All"), !root["relation"]["inh"]};
   if (object != "OBJECT_TYPE" && !kind.ends_with("RowSecurity") && !kind.ends_with("tachPartition")) return std::nullopt;
   change.skip();
   if (object == "OBJECT_TYPE") return changed_attribute(change, text);

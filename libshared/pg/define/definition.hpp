@@ -11,6 +11,8 @@
 #include "pg/define/partition.hpp"
 #include "pg/define/routine_options.hpp"
 #include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
+#include "sql/schema_text/view_text.hpp"
 
 namespace ddb::pg {
 
@@ -20,7 +22,9 @@ struct PlainStep {
 };
 /// PARTITION BY, behind the step that creates the table.
 struct PartitionBy {
-  PartitionKey key;
+  std::string table;
+  PartitionKey::Strategy strategy;
+  std::vector<std::string> parts;  // expressions
 };
 /// CREATE TABLE ... PARTITION OF, or ATTACH PARTITION.
 struct AddPartition {
@@ -120,17 +124,37 @@ struct AdoptDomain {
 /// ENABLE or DISABLE TRIGGER, for all sessions.
 struct SwitchTrigger {
   std::string name;  // empty: all of the table
-  bool disables = false;
+  sql::TriggerState state = sql::TriggerState::origin;
+  bool of_keys = false;  // ALL: to PostgreSQL foreign keys are triggers, too
+  bool only = false;     // not in its partitions
+};
+/// ALTER TABLE ... OF, or NOT OF.
+struct SetRowType {
+  std::string type;  // empty: none
+};
+struct CommentOnConstraint {
+  std::string name;
+  std::string text;  // empty: none
 };
 /// COMMENT ON a view, a type, a routine or a schema.
 struct SetComment {
   std::string text;  // empty: none
 };
 
+/// ALTER VIEW ... SET or RESET (...), or SET or DROP DEFAULT. What is nullopt stays.
+struct ChangeView {
+  std::optional<std::optional<bool>> barrier = {};
+  std::optional<sql::ViewOptions::Check> check = {};
+  std::optional<bool> invoker = {};
+  std::string column = {};  // that gets another DEFAULT
+  std::string value = {};   // empty: none
+};
+
 struct Definition {
   using Step = std::variant<PlainStep, PartitionBy, AddPartition, DetachPartition, AttachIndex, SwitchRowSecurity, ChangePolicy,
-                            ChangeAttribute, RenameObject, RenameField, RenameTrigger, MoveParts, RenameSchema, AlterRoutine,
-                            DeferForeignKey, AdoptIndex, ChangeDomain, AdoptDomain, SwitchTrigger, SetComment>;
+                            ChangeAttribute, ChangeView, RenameObject, RenameField, RenameTrigger, MoveParts, RenameSchema,
+                            AlterRoutine, DeferForeignKey, AdoptIndex, ChangeDomain, AdoptDomain, SetRowType, CommentOnConstraint,
+                            SwitchTrigger, SetComment>;
   std::string tag;
   std::string object;  // the table or type that the steps are about
   std::vector<Step> steps = {};

@@ -88,7 +88,7 @@ void TableChanges::change_identity(const Text& text, const Node& node) {
       return set_default(name, drawing_default("", identity_in(given)));
     }
     if (is_key) end_numbering(without_numbering(table));
-    run({sequence.create_text(called)});
+    run(creation_of(sequence, called));
     return set_default(name, drawing_default(called, identity_in(given)));
   }
   // The identity columns of earlier releases look like serial ones.

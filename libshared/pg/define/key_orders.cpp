@@ -7,6 +7,7 @@
 #include "pg/type/list_text.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg::define {
 
@@ -16,15 +17,27 @@ static bool has_labels(const Kind& kind) {
 }
 
 std::string key_order(const sql::Schema& schema, Kind kind) {
-  if (kind.type == oid::unknown || kind.type == oid::numeric || !kind.collation.empty()) return {};
+  if (const std::string order = queries::text_order(schema, kind); !order.empty())
+    return default_collation(schema) != nullptr || sql::LanguageName::parse(order).value().number != 0 ? sql::to_lower(order)
+                                                                                                       : "";
+  if (kind.type == oid::unknown || kind.type == oid::numeric || sql::has_byte_equality(kind.collation)) return {};
   kind.fields = queries::record_fields(schema, kind);
   if (!queries::has_several_texts(kind)) return {};
   // Labels have no order that a key could keep. Such a key only tells which values are equal.
-  return has_labels(kind) ? "pg_record" + queries::order_of_field(kind) : queries::order_of(kind);
+  const std::string order = has_labels(kind) ? "pg_record" + queries::order_of_field(kind) : queries::order_of(kind);
+  return sql::involves_language(order) ? sql::to_lower(order) : order;
 }
 
 std::string key_order(const sql::Schema& schema, const sql::Column& column) {
   return key_order(schema, kind_of(column.type, true));
+}
+
+std::string key_order(const sql::Schema& schema, Kind kind, const sql::IndexWords& words, size_t place) {
+  const auto said = place < words.columns.size() ? words.columns[place] : sql::IndexWords::Column{};
+  if (!said.collation.empty()) queries::set_collation(kind, said.collation == "default" ? "" : said.collation);
+  const std::string order = key_order(schema, std::move(kind));
+  const bool wants_bytes = !words.method.empty() || said.operator_class.ends_with("_pattern_ops");
+  return wants_bytes && sql::has_byte_equality(order) ? "" : order;
 }
 
 std::string ordered_key(const sql::Schema& schema, const sql::Table& table, const std::vector<std::string>& columns) {
@@ -32,7 +45,8 @@ std::string ordered_key(const sql::Schema& schema, const sql::Table& table, cons
   bool has_order = false;
   for (const std::string& name : columns) {
     const sql::Column* const column = table.find_column(name);
-    const std::string order = column != nullptr ? key_order(schema, *column) : "";
+    std::string order = column != nullptr ? key_order(schema, *column) : "";
+    if (table.id >= sql::temporary_ids && sql::has_byte_equality(order)) order.clear();  // SQLite would not use the key for =
     has_order = has_order || !order.empty();
     append(list, queries::sql_name(name) + sql::collate_clause(order));
   }

@@ -6,6 +6,7 @@
 #include "pg/define/definition.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
+#include "pg/define/row_types.hpp"
 #include "pg/define/sequence.hpp"
 #include "pg/define/targets.hpp"
 #include "pg/translate/routine.hpp"
@@ -23,21 +24,6 @@ std::string object_kind(const Node& type) { return std::string{type.text().subst
 
 bool is_relation_kind(std::string_view kind) {
   return kind == "TABLE" || kind == "VIEW" || kind == "MATVIEW" || kind == "INDEX" || kind == "SEQUENCE";
-}
-
-Command renamed_part(const std::string& table, const Node& root) {
-  const std::string name{root["subname"].text()}, wanted{root["newname"].text()};
-  const bool of_column = root["renameType"].text() == "OBJECT_COLUMN";
-  const std::string sql = of_column ? fmt::format("COLUMN {} TO {}", plain_name(name), plain_name(wanted))
-                                    : fmt::format("CONSTRAINT {} TO {}", sql::quote_name(name), plain_name(wanted));
-  return AlterCommand{table,
-                      bool{root["missing_ok"]},
-                      {{.sql = "ALTER TABLE " + sql::quote_name(table) + " RENAME " + sql,
-                        .column = {},
-                        .constraint = of_column ? "" : name,
-                        .new_name = of_column ? "" : wanted,
-                        .renamed = of_column ? name : "",
-                        .renamed_to = of_column ? wanted : ""}}};
 }
 
 /// A constraint that was given no name is called after its table. These changes store those names, which a renamed table keeps.
@@ -90,6 +76,21 @@ const sql::SchemaObject* commented_object(const Text& text, const std::string& k
 
 }  // namespace
 
+Command renamed_part(const std::string& table, const Node& root) {
+  const std::string name{root["subname"].text()}, wanted{root["newname"].text()};
+  const bool of_column = root["renameType"].text() != "OBJECT_TABCONSTRAINT";
+  const std::string sql = of_column ? fmt::format("COLUMN {} TO {}", plain_name(name), plain_name(wanted))
+                                    : fmt::format("CONSTRAINT {} TO {}", sql::quote_name(name), plain_name(wanted));
+  return AlterCommand{table,
+                      bool{root["missing_ok"]},
+                      {{.sql = "ALTER TABLE " + sql::quote_name(table) + " RENAME " + sql,
+                        .column = {},
+                        .constraint = of_column ? "" : name,
+                        .new_name = of_column ? "" : wanted,
+                        .renamed = of_column ? name : "",
+                        .renamed_to = of_column ? wanted : ""}}};
+}
+
 std::optional<Command> drop_relations(const Text& text, const Node& root) {
   const std::string kind = object_kind(root["removeType"]);
   if (!is_relation_kind(kind)) return std::nullopt;
@@ -123,6 +124,7 @@ std::optional<Command> rename_or_move(const Text& text, const Node& root) {
   const std::string tag = said == "MATVIEW" ? "ALTER MATERIALIZED VIEW" : "ALTER " + said;
   if (kind == "COLUMN" && view != nullptr && view->kind() == sql::ObjectKind::view)
     return as_command({tag, name, {RenameField{std::string{root["subname"].text()}, std::string{root["newname"].text()}}}});
+  if (kind == "COLUMN") check_own_columns(text.schema(), name);
   if (!is_relation_kind(kind)) return renamed_part(name, root);
   if (kind == "VIEW" && has_temporary(text.schema(), name))
     unsupported("renaming a temporary view", 0, "drop it, and create it again");
@@ -130,6 +132,8 @@ std::optional<Command> rename_or_move(const Text& text, const Node& root) {
                      : kind == "MATVIEW" && has_relation(text.schema(), name) && find_query(text.schema(), name) == nullptr)
     stop("42809", fmt::format("\"{}\" is not a {}view", name, kind == "VIEW" ? "" : "materialized "));
   if (moves && has_temporary(text.schema(), name)) stop("0A000", "cannot move objects into or out of temporary schemas");
+  if (moves && conditional && kind != "SEQUENCE" && !has_relation(text.schema(), name))
+    return NoCommand{tag, is_missing("relation", name) + ", skipping"};
   const Place place = place_of(text.schema(), name);
   const sql::ObjectKind kept = view != nullptr ? view->kind() : sql::ObjectKind::unstated;
   const std::string wanted =
@@ -139,7 +143,8 @@ std::optional<Command> rename_or_move(const Text& text, const Node& root) {
   if (kind == "VIEW" || (kind == "TABLE" && view != nullptr)) return as_command({tag, name, {RenameObject{wanted}}, conditional});
   if (kind == "INDEX" && text.schema().find_table_of_index(name) == nullptr)
     if (auto key = renamed_key(text.schema(), name, wanted)) return key;
-  if (kind == "INDEX" || (!moves && text.schema().find_table_of_index(name) != nullptr))
+  if ((kind == "INDEX" && text.schema().find_table(name) == nullptr) ||
+      (!moves && text.schema().find_table_of_index(name) != nullptr))
     return RenameIndexCommand{name, wanted, conditional};
   if (const auto found = sql::find_sequence(text.schema(), sql::quote_name(name)))
     return SequenceCommand{name, false, conditional, {"ALTER " + kind, renamed_sequence(text.schema(), *found, wanted)}, wanted};
@@ -153,15 +158,23 @@ std::optional<Command> rename_or_move(const Text& text, const Node& root) {
 
 Command truncate_tables(const Text& text, const Node& root) {
   TruncateCommand out{{}, bool{root["restart_seqs"]}, root["behavior"].text() == "DROP_CASCADE"};
-  for (const Node& relation : root["relations"]) out.tables.push_back(text.existing(relation));
+  for (const Node& relation : root["relations"]) {
+    const sql::Table* const table = text.schema().find_table(out.tables.emplace_back(text.existing(relation)));
+    if (table != nullptr && !relation["inh"] && descriptor_of(*table).partition_key)
+      stop("42809", "cannot truncate only a partitioned table");
+  }
   return out;
 }
 
-/// Those on constraints, triggers and the like are not kept.
+/// Those on triggers and the like are not kept.
 Command comment_on(const Text& text, const Node& root) {
   const std::string kind = object_kind(root["objtype"]);
   root.skip();
   const Node& names = root["object"];
+  if (kind == "TABCONSTRAINT")
+    return as_command({"COMMENT",
+                       text.named(names, 1),
+                       {CommentOnConstraint{std::string{names.back().text()}, std::string{root["comment"].text()}}}});
   if (kind == "SEQUENCE") return comment_on_sequence(text.schema(), text.named(names), root["comment"].text());
   const std::string said = root["comment"] ? sql::quote_text(root["comment"].text()) : "NULL";
   const sql::Table* const indexed = kind == "INDEX" ? text.schema().find_table_of_index(text.named(names)) : nullptr;

@@ -11,6 +11,8 @@ namespace ddb::pg::define {
 std::optional<Command> drop_relations(const Text& text, const Node& root);
 /// RENAME, and SET SCHEMA.
 std::optional<Command> rename_or_move(const Text& text, const Node& root);
+/// Of a RenameStmt of a column, an attribute or a constraint.
+Command renamed_part(const std::string& table, const Node& root);
 Command truncate_tables(const Text& text, const Node& root);
 Command comment_on(const Text& text, const Node& root);
 

@@ -1,91 +1,67 @@
-// Partitioned tables. All rows are stored in the parent table, which ddb's ranges divide anyway; a partition is a view of some of them.
-// So clients of any protocol, and earlier releases, read partitions and are refused rows that fit none.
+// Partitioned tables. All rows are stored in the outermost one, the root, which ddb's ranges divide anyway; a partition at any depth is a
+// view of some of them. So clients of any protocol, and earlier releases, read partitions and are refused rows that fit none.
 #pragma once
 
-#include <cstdint>
-#include <optional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "pg/type/error.hpp"
-#include "sql/parse/schema.hpp"
-#include "sql/schema_text/partition_bound.hpp"
-#include "sql/schema_text/partition_text.hpp"
+#include "pg/define/partition_key.hpp"
+#include "sql/schema_text/partition_tree.hpp"
+
+namespace ddb::sql {
+class PrivateDb;
+}
 
 namespace ddb::pg {
 
-struct PartitionKey : sql::PartitionColumns {
-  /// nullopt: the table is not partitioned.
-  static std::optional<PartitionKey> of(const sql::Table& table);
-  /// "RANGE (day)"
-  std::string words() const;
-};
+using sql::Partition, sql::PartitionBound;
 
-using sql::PartitionBound;
-
-struct Partition {
-  uint64_t id = 0;  // of its view
-  std::string name;
-  std::string parent;
-  std::string words;      // "FOR VALUES IN ('a')", "DEFAULT"
-  std::string condition;  // SQL in parentheses, with columns in double quotes
-
-  /// nullopt: the view is another.
-  static std::optional<Partition> of(const sql::View& view);
-  static std::optional<Partition> find(const sql::Schema& schema, std::string_view name);
-
-  PartitionBound bound() const;
-  std::string create_text() const;
-  /// The condition of an index of its own begins with this. That of the default partition changes with its siblings, so there an index that is not
-  /// unique has the rows of all partitions, and need not be built again.
-  std::string mark(bool unique = false) const;
-  bool owns(const sql::Index& of_parent) const { return sql::own_condition(of_parent.where, mark(of_parent.unique)).has_value(); }
-};
-
-/// In order of creation.
-std::vector<Partition> partitions_of(const sql::Schema& schema, std::string_view parent);
 bool has_partitioned_tables(const sql::Schema& schema);
 
-/// A partitioned table with its partitions, while some are added or removed. It refers to the schema.
+/// The bounds of the partitions directly below one table, while some are added or removed. Errors are thrown, as text.hpp says.
 class Partitioning {
  public:
-  /// 42P01; 42P17: the table is not partitioned.
-  static SqlResult<Partitioning> of(const sql::Schema& schema, const std::string& table);
-  /// Of a new table. 42703, 42P17; 0A000: values of a column's type do not sort, or compare, as they are stored.
-  static SqlResult<Partitioning> by(const sql::Table& table, PartitionKey key);
+  /// `schema`: with partitions as tables. 42P01; 42P17: the table is not partitioned.
+  Partitioning(const sql::Schema& schema, const std::string& table);
 
-  const sql::Table& table() const { return *table_; }
+  /// The table itself. As the root it has an empty condition.
+  const Partition& parent() const { return parent_; }
   const PartitionKey& key() const { return key_; }
-  const std::vector<Partition>& partitions() const { return partitions_; }
-  /// nullptr: there is none.
+  const std::vector<Kind>& kinds() const { return kinds_; }
+  /// As the schema has it; nullptr: there is none.
   const Partition* default_partition() const;
 
-  /// 42P17: the bound is empty or overlaps another one.
-  SqlResult<Partition> add(const std::string& name, const PartitionBound& bound);
+  /// Returns the new partition, with its parent's columns. 42P16, 42P17: the bound is empty, or does not fit the others.
+  Partition add(const std::string& name, const PartitionBound& bound);
   void remove(std::string_view name);
-  /// Statements that store the key, and make the parent's CHECK and the default partition fit the other partitions. They read rows only
-  /// for the unique indexes and CHECKs of the default partition.
-  std::vector<std::string> statements() const;
-  /// SQL that holds for the rows that only a default partition takes.
+  /// The CHECK that stores the key, and admits only the rows of these partitions.
+  std::string key_check() const;
+  /// The condition of the rows that only a default partition takes.
   std::string default_condition() const;
 
  private:
   using Values = std::vector<PartitionBound::Value>;
-  Partitioning(const sql::Table& table, PartitionKey key);
 
+  int compare(const PartitionBound::Value& a, const PartitionBound::Value& b, size_t part) const;
   int compare(const Values& a, const Values& b) const;
   bool overlap(const PartitionBound& a, const PartitionBound& b) const;
-  std::string literal(const PartitionBound::Value& value, size_t column) const;
+  std::string operand(size_t part) const;
+  std::string literal(const PartitionBound::Value& value, size_t part) const;
   std::string shown(const Values& values) const;
+  std::string shown(const PartitionBound& bound) const;
   std::string limit(const Values& values, bool lower) const;
+  std::string remainder(int64_t modulus) const;
   std::string condition(const PartitionBound& bound) const;
+  std::string any_remainder() const;
   std::string any_bound() const;
 
-  const sql::Table* table_;
+  Partition parent_;
   PartitionKey key_;
-  std::vector<uint32_t> types_;  // of the key's columns
+  std::vector<Kind> kinds_;  // of the key's parts
   std::vector<Partition> partitions_;
+  std::shared_ptr<sql::PrivateDb> collating_;  // nullptr: no part has a collation
 };
 
 }  // namespace ddb::pg

@@ -1,5 +1,7 @@
 // COPY, cursors and prepared statements. A query within them stays a text, and is read when the command runs.
 #include "pg/define/command_readers.hpp"
+#include "pg/define/names.hpp"
+#include "pg/define/text.hpp"
 #include "pg/parse/layout.hpp"
 #include "pg/parse/parameters.hpp"
 #include "pg/query/tree/type_rules.hpp"
@@ -19,7 +21,6 @@ std::string inner_query(const Node& node, const Reading& reading) {
 void take_truth(const Node& option, bool& out) {
   const std::string said = sql::to_lower(option["arg"].text());
   out = !option["arg"] || said == "true" || said == "on" || said == "1";
-  if (said == "match") unsupported("HEADER MATCH");
   if (out || said == "false" || said == "off" || said.empty()) return;
   stop("42601", text_of(option, "defname") + " requires a Boolean value");
 }
@@ -41,14 +42,63 @@ void take_format(const Node& options, CopyCommand& out) {
   }
 }
 
+void take_forced(const std::string& name, const Node& columns, CopyCommand& out) {
+  const bool quotes = name == "force_quote";
+  if (!out.csv || out.from == quotes) stop("0A000", fmt::format("{} is only for COPY {} in CSV", name, quotes ? "TO" : "FROM"));
+  if (quotes && columns.is("A_Star")) return void(out.quotes_all = true);
+  if (!columns.is("List")) stop("22023", "argument to option \"" + name + "\" must be a list of column names");
+  (quotes ? out.force_quote : name == "force_null" ? out.force_null : out.force_not_null) = define::names_of(columns);
+}
+
+/// A COPY TO that lists no columns leaves out the generated ones, so that its rows can be loaded again.
+void take_columns(const Node& names, const sql::Table& table, bool strict, CopyCommand& out) {
+  const auto is_given = [](const sql::Column& one) { return one.generated == sql::Generated::no; };
+  for (const std::string& name : define::names_of(names)) {
+    if (const sql::Column* const column = table.find_column(name);
+        column != nullptr && !is_given(*column) && (strict || out.from))
+      stop("42P10", "column \"" + name + "\" is a generated column");
+    if (strict && is_named(out.columns, name)) stop("42701", "column \"" + name + "\" specified more than once");
+    out.columns.push_back(name);
+  }
+  if (names || std::ranges::all_of(table.columns, is_given)) return;
+  for (const sql::Column& column : table.columns)
+    if (is_given(column)) out.columns.push_back(column.name);
+}
+
+void take_filter(const Node& condition, const sql::Table& table, const Reading& reading, CopyCommand& out) {
+  condition.skip();
+  if (out.binary) unsupported("WHERE in a binary COPY");
+  if (!nodes_with(condition, "subselect").empty()) stop("0A000", "cannot use subquery in COPY FROM WHERE condition");
+  const Composite row = Composite::of(table, reading.schema);
+  std::string values;
+  for (const Node* const reference : nodes_with(condition, "fields")) {
+    const std::string name{(*reference)["fields"].back().text()};
+    const auto place = row.place(name);
+    if (!place || is_named(out.filter_columns, name)) continue;
+    if (!(out.columns.empty() || is_named(out.columns, name)) || table.find_column(name)->type.contains(collation_word))
+      unsupported("COPY ... WHERE on a column that is not copied or has a COLLATE",
+                  "copy into a temporary table, and insert from there");
+    out.filter_columns.push_back(name);
+    append(values,
+           fmt::format("${}::text::{} AS {}", out.filter_columns.size(), row.attributes[*place].type, sql::quote_name(name)));
+  }
+  out.filter =
+      fmt::format("SELECT 1 FROM (SELECT {}) AS {} WHERE {}", values, sql::quote_name(place_of(reading.schema, out.table).name),
+                  reading.text.substr(source_of(reading).begin_of(condition)));
+}
+
 void take_option(const Node& option, CopyCommand& out) {
   const std::string name = text_of(option, "defname");
+  if (name == "header" && sql::equal_nocase(option["arg"].text(), "match")) {
+    if (!out.from) stop("0A000", "cannot use \"match\" with HEADER in COPY TO");
+    return void(out.header = out.matches_header = true);
+  }
   if (name == "header") return take_truth(option, out.header);
   if (name == "freeze") return take_truth(option, out.freeze);
   if (name == "delimiter") return take_character(option, out.delimiter);
   if (name == "quote") return take_character(option, out.quote);
   if (name == "escape") return take_character(option, out.escape);
-  if (name.starts_with("force_")) unsupported("the option " + name + " of COPY");
+  if (name == "force_quote" || name == "force_not_null" || name == "force_null") return take_forced(name, option["arg"], out);
   if (name == "null") out.null = option["arg"].text();
   else if (name == "encoding") out.encoding = option["arg"].text();
   else if (name != "format" && name != "csv" && name != "binary") stop("42601", "option \"" + name + "\" not recognized");
@@ -58,12 +108,13 @@ void take_option(const Node& option, CopyCommand& out) {
 
 Command copy(const Node& node, const Reading& reading) {
   if (node["filename"]) unsupported("COPY of files", "use \\copy of psql, or STDIN and STDOUT");
-  if (node["whereClause"]) unsupported("COPY ... WHERE", "copy into a temporary table, and insert from there");
   CopyCommand out{.from = says(node, "is_from"), .table = {}, .columns = {}, .query = {}, .escape = 0};
   if (node["relation"]) out.table = existing_name(node["relation"], reading);
-  for (const Node& column : node["attlist"]) out.columns.emplace_back(column.text());
+  const sql::Table table = define::table_named(reading.schema, out.table);
+  take_columns(node["attlist"], table, reading.strict, out);
   if (node["query"]) {
-    if (!node["query"].is("SelectStmt")) unsupported("COPY of this statement");
+    if (!node["query"].is("SelectStmt") && !node["query"]["returningList"])
+      stop("0A000", "COPY query must have a RETURNING clause");
     node["query"].skip();
     const DefinitionSource source = source_of(reading);
     out.query_offset = token_behind(reading.text, 0, 2);
@@ -71,6 +122,8 @@ Command copy(const Node& node, const Reading& reading) {
   }
   take_format(node["options"], out);
   for (const Node& option : node["options"]) take_option(option, out);
+  if (node["whereClause"]) take_filter(node["whereClause"], table, reading, out);
+  if (reading.strict) out.freeze = false;  // it would commit early
   if (out.escape == 0) out.escape = out.quote;
   if (!out.csv && out.delimiter == '\\') stop("22023", R"(COPY delimiter cannot be "\")");
   if (out.csv && out.delimiter == out.quote) stop("22023", "COPY delimiter and quote must be different");
@@ -78,13 +131,14 @@ Command copy(const Node& node, const Reading& reading) {
 }
 
 Command declare(const Node& node, const Reading& reading) {
-  constexpr int64_t binary = 1, scroll = 2, hold = 32;  // CURSOR_OPT_ of parsenodes.h
+  constexpr int64_t binary = 1, scroll = 2, no_scroll = 4, hold = 32;  // CURSOR_OPT_ of parsenodes.h
   const int64_t options = node["options"].number();
-  if ((options & binary) != 0) unsupported("DECLARE ... BINARY");
+  if ((options & scroll) != 0 && (options & no_scroll) != 0) stop("42P11", "cannot specify both SCROLL and NO SCROLL");
   return DeclareCommand{.cursor = text_of(node, "portalname"),
                         .query = inner_query(node, reading),
                         .hold = (options & hold) != 0,
-                        .scrolls = (options & scroll) != 0};
+                        .scrolls = (options & (scroll | no_scroll)) != 0 ? std::optional{(options & scroll) != 0} : std::nullopt,
+                        .binary = (options & binary) != 0};
 }
 
 Command fetch(const Node& node, const Reading&) {

@@ -21,8 +21,8 @@ const CommandKind* kind_of_command(const Node& root) {
     return std::ranges::any_of(std::array{"removeType", "renameType", "objectType", "objtype", "kind"},
                                [&](const char* member) { return root[member].text() == object; });
   };
-  for (const CommandKinds* const kinds :
-       {&session_commands, &query_commands, &routine_commands, &type_commands, &database_commands})
+  for (const CommandKinds* const kinds : {&idle_commands, &session_commands, &query_commands, &routine_commands,
+                                          &collation_commands, &type_commands, &database_commands})
     for (const CommandKind& one : *kinds)
       if (std::ranges::count(one.nodes, root.type()) > 0 && (one.objects.empty() || std::ranges::any_of(one.objects, is_about)))
         return &one;

@@ -80,8 +80,10 @@ SqlResult<std::shared_ptr<Statement>> statement_of(const Reading& reading, const
     } else {
       command = root != nullptr ? read_tree(text, *root, warnings) : read_refused(text, error, warnings);
     }
+    if (!command && root != nullptr && root->type().starts_with("Drop") && (*root)["missing_ok"])
+      command = NoCommand{CommandLayout::of(text).title, "ddb has no objects of this kind, skipping"};
     // SQLite would call it a syntax error.
-    if (!command && root != nullptr && !root->is("ExplainStmt") && !root->is("MergeStmt"))
+    if (!command && root != nullptr && !root->is("ExplainStmt"))
       unsupported(CommandLayout::of(text).title + (root->is("RenameStmt") ? " ... RENAME" : ""));
     if (!command) return nullptr;
     auto statement = Statement::of_command(reading.text, *std::move(command));

@@ -9,6 +9,7 @@
 #include "pg/define/key_orders.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/define/partition_parts.hpp"
 #include "pg/define/partition_table.hpp"
 #include "pg/define/shown_expression.hpp"
 #include "pg/define/stored_expression.hpp"
@@ -73,12 +74,15 @@ class Retranslator {
   }
 
   /// A partition also has those of its parent.
-  bool is_own_check(const std::string& name) const { return !partition_ || !stored_check(parent(), *partition_, name).empty(); }
-  bool is_own_index(const std::string& name) const {
-    const auto is_it = [&](const sql::Index& one) { return one.name == name && partition_->owns(one); };
-    return !partition_ || std::ranges::any_of(parent().indexes, is_it);
+  bool is_own_check(const std::string& name) const {
+    const auto is_it = [&](const OwnConstraint& one) { return one.condition == partition_->condition && one.name == name; };
+    return !partition_ || std::ranges::any_of(OwnConstraints{reading_.schema, parent()}.all, is_it);
   }
-  const sql::Table& parent() const { return *reading_.schema.find_table(partition_->parent); }
+  bool is_own_index(const std::string& name) const {
+    const auto is_it = [&](const sql::Index& one) { return one.name == name && !is_inherited(one.id); };
+    return !partition_ || std::ranges::any_of(table_.indexes, is_it);
+  }
+  const sql::Table& parent() const { return *reading_.schema.find_table(partition_->root); }
 
   bool is_retyped(const sql::Column* column) const {
     const sql::Column* const now = retyped_->column(column->id);
@@ -165,7 +169,8 @@ class Retranslator {
       const sql::Column* column = table_.column(keys[i].column);
       if (column == nullptr || (retyped_ != nullptr && !is_retyped(column))) continue;
       if (retyped_ != nullptr) column = retyped_->column(column->id);
-      const std::string order = define::key_order(reading_.schema, *column);
+      const std::string order = define::key_order(reading_.schema, kind_of(column->type, true), declared.words,
+                                                  declared.exclusion ? declared.exclusion->keys[i].place : i);
       // EXCLUDE compares ranges by a function, except with =. There the bytes suffice until a new type keeps the zeros of numerics.
       const bool excludes_ranges = declared.exclusion && is_range(checked_type(column->type));
       if (excludes_ranges && (retyped_ == nullptr || !declared.exclusion->keys[i].range.empty())) continue;

@@ -1,11 +1,20 @@
 // Functions, procedures, the triggers that call them, rules and DO. A routine and a trigger are stored as their text: this gives the
 // names in it their stored form, and ../translate/routine.cpp reads it, now and whenever it is used.
+#include <fmt/format.h>
+
+#include <map>
+#include <set>
+
 #include "pg/define/command_readers.hpp"
 #include "pg/define/definition.hpp"
+#include "pg/define/names.hpp"
+#include "pg/define/rule.hpp"
 #include "pg/define/targets.hpp"
 #include "pg/parse/escaped_strings.hpp"
 #include "pg/parse/folding.hpp"
 #include "pg/parse/layout.hpp"
+#include "pg/query/bind/operators.hpp"
+#include "pg/query/tree/signatures.hpp"
 #include "pg/type/list_text.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/schema/twin_names.hpp"
@@ -14,15 +23,20 @@ namespace ddb::pg::commands {
 
 namespace {
 
+Routine::Column argument_of_type(const Node& type, const Reading& reading) {
+  sql::Edits edits{reading.text};
+  fix_names(type, reading, edits);
+  return {{}, sql::to_lower(edits.apply(type.offset(), behind_type(reading.text, type)))};
+}
+
 DropFunctionCommand::Name named_routine(const Node& function, std::string_view kind, const Reading& reading) {
   Routine named{};
   for (const Node& argument : function["objfuncargs"]) {
     if (argument["mode"].text() == "FUNC_PARAM_OUT" && kind != "PROCEDURE") continue;
-    const Node& type = argument["argType"];
-    sql::Edits edits{reading.text};
-    fix_names(type, reading, edits);
-    named.arguments.push_back({{}, sql::to_lower(edits.apply(type.offset(), behind_type(reading.text, type)))});
+    named.arguments.push_back(argument_of_type(argument["argType"], reading));
   }
+  for (const Node& type : function["objargs"])
+    if (kind == "OPERATOR" && type["names"]) named.arguments.push_back(argument_of_type(type, reading));
   return DropFunctionCommand::Name{routine_name(function["objname"], reading.schema, reading.path),
                                    function["args_unspecified"] ? std::nullopt : std::optional{named.signature()}};
 }
@@ -42,6 +56,22 @@ void store_name(size_t offset, const std::string& stored, const Reading& reading
     edits.replace(offset, source_of(reading).behind_name(offset), sql::quote_name(stored));
 }
 
+/// The names in RETURN and BEGIN ATOMIC mean what they do now, whatever the search path of a caller is.
+void fix_body(const Node& body, const Reading& reading, sql::Edits& edits) {
+  fix_names(body, reading, edits);
+  std::set<const Node*> aliases;
+  std::set<std::string_view> parts;
+  for (const Node* const part : nodes_with(body, "ctename")) parts.insert((*part)["ctename"].text());
+  for (const Node* const clause : nodes_with(body, "lockedRels"))
+    for (const Node& alias : (*clause)["lockedRels"]) aliases.insert(&alias);
+  for (const Node* const relation : nodes_with(body, "relname")) {
+    if ((*relation)["schemaname"] || aliases.contains(relation) || parts.contains((*relation)["relname"].text())) continue;
+    if (const std::string stored = existing_name(*relation, reading); has_relation(reading.schema, stored))
+      edits.replace(relation->offset(), source_of(reading).behind_name(relation->offset()),
+                    qualified_name(reading.schema, stored));
+  }
+}
+
 /// CREATE FUNCTION, PROCEDURE or AGGREGATE.
 Command create_routine(const Node& node, const Reading& reading) {
   node.skip();
@@ -54,6 +84,7 @@ Command create_routine(const Node& node, const Reading& reading) {
   store_name(token_behind(text, 0, node["replace"] ? 4 : 2), name, reading, edits);
   fix_names(node[node.is("DefineStmt") ? "args" : "parameters"], reading, edits);
   const bool table = node["parameters"].back()["mode"].text() == "FUNC_PARAM_TABLE";  // whose type stands there only
+  fix_body(node["sql_body"], reading, edits);
   if (!table) fix_names(node["returnType"], reading, edits);
   for (const Node& option : node["definition"]) {  // of an aggregate
     const Node& value = option["arg"];
@@ -64,6 +95,43 @@ Command create_routine(const Node& node, const Reading& reading) {
   return RoutineCommand{FunctionCommand{must(Routine::read(edits.apply())), says(node, "replace")}};
 }
 
+/// An operator is stored as a function that has the symbol as its name, and calls the operator's function.
+Command create_operator(const Node& node, const Reading& reading) {
+  node.skip();
+  const Node& names = node["defnames"];
+  const std::string_view symbol = names.back().text();
+  std::map<std::string_view, const Node*> options;
+  for (const Node& option : node["definition"])
+    if (option["arg"]["names"]) options[option_name(option) == "procedure" ? "function" : option_name(option)] = &option["arg"];
+  if (!options.contains("function") || !options.contains("rightarg")) stop("42P13", "an operator needs FUNCTION and RIGHTARG");
+  if (!options.contains("leftarg") || queries::is_comparison(symbol)) unsupported("CREATE OPERATOR for a prefix or a comparison");
+  Routine wanted{};
+  for (const char* const side : {"leftarg", "rightarg"}) wanted.arguments.push_back(argument_of_type(*options.at(side), reading));
+  const std::string function = routine_name((*options.at("function"))["names"], reading.schema, reading.path);
+  const auto found = DropFunctionCommand::Name{function, wanted.signature()}.views_in(reading.schema);
+  const auto callee = found.empty() ? std::nullopt : Routine::of(*reading.schema.find_routine(found.front()));
+  if (!callee || callee->rows || callee->returns.empty())
+    unsupported("CREATE OPERATOR without a user's function that returns one value");
+  const std::string space = schema_for_new(names.at(names.size() - 2).text(), reading);
+  const std::string name = reading.state(sql::stored_name_of_routine(reading.schema, {space, symbol}),
+                                         {sql::ObjectKind::routine, space, std::string{symbol}});
+  const std::string body = fmt::format("SELECT {}($1, $2)", shown_place(place_of(reading.schema, function), true));
+  const char* const volatility = callee->volatility == 'i' ? "IMMUTABLE" : callee->volatility == 's' ? "STABLE" : "VOLATILE";
+  const bool is_created_type = reading.schema.find_type(callee->returns) != nullptr;
+  const std::string text =
+      fmt::format("CREATE FUNCTION {}({}, {}) RETURNS {} LANGUAGE sql {} AS {}", sql::quote_name(name), wanted.arguments[0].type,
+                  wanted.arguments[1].type, is_created_type ? sql::quote_name(callee->returns) : callee->returns, volatility,
+                  sql::quote_text(body));
+  return as_command({"CREATE OPERATOR", name, {PlainStep{RoutineCommand{FunctionCommand{must(Routine::read(text))}}}}});
+}
+
+Command drop_operators(const Node& node, const Reading& reading) {
+  node.skip();
+  DropFunctionCommand out{.tag = "DROP FUNCTION", .names = {}, .if_exists = says(node, "missing_ok"), .cascades = cascades(node)};
+  for (const Node& one : node["objects"]) out.names.push_back(named_routine(one, "OPERATOR", reading));
+  return as_command({"DROP OPERATOR", "", {PlainStep{RoutineCommand{std::move(out)}}}});
+}
+
 /// The SQL session knows a function by the name of its view.
 Command grant_on_routines(const Node& node, const Reading& reading) {
   node.skip();
@@ -71,7 +139,12 @@ Command grant_on_routines(const Node& node, const Reading& reading) {
   std::string views;
   for (const Node& object : node["objects"]) {
     if (node["targtype"].text() != "ACL_TARGET_ALL_IN_SCHEMA") {
-      append(views, sql::quote_name(sole_routine(object, kind, reading)));
+      const bool is_built_in = named_routine(object, kind, reading).views_in(reading.schema).empty() &&
+                               !queries::signatures_of(object["objname"].back().text()).empty();
+      const auto is_public = [](const Node& role) { return role["roletype"].text() == "ROLESPEC_PUBLIC"; };
+      if (!is_built_in) append(views, sql::quote_name(sole_routine(object, kind, reading)));
+      else if (!node["is_grant"] && std::ranges::any_of(node["grantees"], is_public))
+        unsupported("revoking a built-in function from PUBLIC");
       continue;
     }
     schema_for_new(object.text(), reading);  // the schema has to exist
@@ -157,22 +230,7 @@ Command create_trigger(const Node& node, const Reading& reading) {
 
 Command create_rule(const Node& node, const Reading& reading) {
   node.skip();
-  RuleCommand out{.name = text_of(node, "rulename"),
-                  .table = existing_name(node["relation"], reading),
-                  .event = text_of(node, "event").substr(std::string_view{"CMD_"}.size()),
-                  .condition = {},
-                  .statements = {},
-                  .instead = says(node, "instead"),
-                  .replaces = says(node, "replace")};
-  if (out.event == "SELECT") stop("0A000", "rules ON SELECT are not supported", "CREATE VIEW makes a view");
-  for (const Node& statement : node["actions"])
-    if (statement["returningList"]) unsupported("RETURNING in a rule", "use an INSTEAD OF trigger on a view");
-  const std::string text = folded(reading.text);
-  const SourceText source{text};
-  const RuleLayout rule = RuleLayout::of(source);
-  out.condition = source.text(rule.condition);
-  for (const Extent step : rule.steps) out.statements.push_back(source.text(step));
-  return RoutineCommand{std::move(out)};
+  return RoutineCommand{define::read_rule(node, existing_name(node["relation"], reading), reading)};
 }
 
 Command drop_trigger_or_rule(const Node& node, const Reading& reading) {
@@ -200,6 +258,9 @@ Command run_block(const Node& node, const Reading& reading) {
 const CommandKinds routine_commands{
     {{"GrantStmt"}, {"OBJECT_FUNCTION", "OBJECT_PROCEDURE", "OBJECT_ROUTINE"}, grant_on_routines},
     {{"AlterOwnerStmt"}, {"OBJECT_FUNCTION", "OBJECT_PROCEDURE", "OBJECT_ROUTINE", "OBJECT_AGGREGATE"}, change_routine_owner},
+    {{"DefineStmt"}, {"OBJECT_OPERATOR"}, create_operator},
+    {{"DropStmt"}, {"OBJECT_OPERATOR"}, drop_operators},
+    {{"AlterOwnerStmt"}, {"OBJECT_OPERATOR"}, change_routine_owner},
     {{"CreateFunctionStmt"}, {}, create_routine},
     {{"DefineStmt"}, {"OBJECT_AGGREGATE"}, create_routine},
     {{"DropStmt"}, {"OBJECT_AGGREGATE", "OBJECT_FUNCTION", "OBJECT_PROCEDURE", "OBJECT_ROUTINE"}, drop_routines},

@@ -1,6 +1,6 @@
 #include "pg/define/routine_options.hpp"
 
-#include "pg/parse/source_text.hpp"
+#include "pg/parse/layout.hpp"
 
 namespace ddb::pg {
 
@@ -22,11 +22,12 @@ std::vector<RoutineOption> routine_options(const Node& root, std::string_view st
 
 size_t options_end(const Node& root, std::string_view statement) {
   const SourceText source{statement};
-  const size_t end = root["sql_body"] ? source.begin_of(root["sql_body"]) : source.end();
+  if (root["sql_body"]) return BodyLayout::of(source, root["sql_body"]).begin;
+  const size_t end = source.end();
   const size_t last = source.token_at(end) - 1, word = source.tokens()[last].offset;
   // The tree leaves out a closing RESTRICT, but has a value that is called so.
   const bool is_noise = source.tokens().is(last, "RESTRICT") && word > offsets_within(root).end;
-  return root["sql_body"] || is_noise ? word : end;
+  return is_noise ? word : end;
 }
 
 }  // namespace ddb::pg

@@ -50,11 +50,28 @@ std::string comment_statement(const std::string& sequence, std::string_view comm
   return fmt::format("ALTER TABLE {} COMMENT {}", sql::quote_name(sequence), comment.empty() ? "NULL" : sql::quote_text(comment));
 }
 
+/// True if the same counter means the same value for both.
+bool counts_alike(const sql::Sequence& a, const sql::Sequence& b) {
+  return a.origin() == b.origin() && (a.increment > 0) == (b.increment > 0);
+}
+
+/// Another sequence takes the place of this one at the commit, so nobody reads the new counter with the old limits.
+std::vector<std::string> replacement_of(const sql::Table& old, const sql::Sequence& wanted, int64_t next) {
+  const std::string aside = sql::quote_name(old.name + " before ALTER");
+  std::vector<std::string> out = creation_of(wanted, old.name);
+  out.insert(out.begin(), {"ALTER TABLE " + sql::quote_name(old.name) + " RENAME TO " + aside, "DROP TABLE " + aside});
+  if (const std::string& comment = descriptor_of(old).comment; !comment.empty())
+    out.push_back(comment_statement(old.name, comment));
+  out.push_back(fmt::format("SELECT setval({}, {}, 0)", sequence_literal(old.name), next));
+  return out;
+}
+
 }  // namespace
 
 std::vector<std::string> with_own_sequence(const sql::Schema& schema, const sql::Table& table,
                                            const std::optional<sql::Sequence>& sequence, std::string name) {
   const sql::Column& key = numbering_key(table);
+  if (table.id >= sql::temporary_ids) unsupported("this change of the serial key of a temporary table", "create the table anew");
   const std::string before = sql::key_sequence_name(schema, table);
   if (name.empty()) name = before;
   const std::string made = name + "_new";
@@ -79,7 +96,7 @@ std::vector<std::string> with_own_sequence(const sql::Schema& schema, const sql:
 }
 
 SequenceOptions SequenceOptions::of(const Text& text, const Node& list) {
-  SequenceOptions out;
+  SequenceOptions out{.strict = text.reading().strict};
   for (const Node& option : list) {
     const std::string name{option["defname"].text()};
     const Node& value = option["arg"];
@@ -93,6 +110,8 @@ SequenceOptions SequenceOptions::of(const Text& text, const Node& list) {
     else if (name == "generated") said = value.number() == 'a' ? 1 : 0;  // ALWAYS
     else if (name == "as") said = type_of(type_of_cast(value["names"].back().text())).size;
     else if (value) said = option_number(text, option);
+    if (out.strict && name == "as" && !is_integer(type_of_cast(value["names"].back().text())))
+      stop("22023", "sequence type must be smallint, integer, or bigint");
   }
   return out;
 }
@@ -113,12 +132,14 @@ sql::Sequence SequenceOptions::sequence(const std::optional<sql::Sequence>& befo
   const int64_t top = highest_in(out.bytes);
   // The end that it counts to follows its type. START WITH 0 lowers MINVALUE, as earlier releases took it without.
   if (!before || values.contains("minvalue") || (!up && out.min == -top_before - 1))
-    out.min = given("minvalue", up ? std::min<int64_t>(1, before ? 1 : given("start", 1)) : -top - 1);
+    out.min = given("minvalue", up ? std::min<int64_t>(1, before || strict ? 1 : given("start", 1)) : -top - 1);
   if (!before || values.contains("maxvalue") || (up && out.max == top_before)) out.max = given("maxvalue", up ? top : -1);
   out.start = given("start", before ? out.start : out.origin());
-  if (before && (out.origin() != before->origin() || up != (before->increment > 0)))
-    unsupported("a change of a sequence's direction, or of the limit that it counts from,", "make another one");
-  if (!before || values.contains("start") || values.contains("maxvalue") || values.contains("increment")) check_sequence(out);
+  if (strict && (out.max > top || out.min < -top - 1))
+    stop("22023", "MINVALUE or MAXVALUE is out of range for the sequence's type");
+  if (!before || values.contains("start") || values.contains("maxvalue") || values.contains("increment") ||
+      out.min != before->min)
+    check_sequence(out);
   return out;
 }
 
@@ -128,6 +149,8 @@ std::vector<std::string> SequenceOptions::changes(const sql::Schema& schema, con
   const std::string called = of_key ? sql::key_sequence_name(schema, table) : table.name;
   const sql::Sequence wanted = sequence(of_key ? sequence_of_key(table) : found.sequence);
   std::vector<std::string> out;
+  if (!of_key && !counts_alike(wanted, found.sequence))
+    unsupported("this change of a sequence's direction, or of the limit that it counts from,", "use ALTER SEQUENCE with RESTART");
   if (!of_key) out = wanted.alter_texts(called, found.sequence);
   else if (!counts_as_key(wanted)) out = with_own_sequence(schema, table, wanted);
   if (values.contains("restart"))
@@ -192,14 +215,19 @@ std::vector<std::string> without_key_sequence(const sql::Schema& schema, const s
 SequenceCommand sequence_command(const Text& text, const Node& root) {
   const Node& relation = root["sequence"];
   const bool creates = root.is("CreateSeqStmt"), conditional = root["if_not_exists"] || root["missing_ok"];
-  if (text.is_temporary(relation)) unsupported("a temporary sequence", relation.offset());
+  (void)relation["relpersistence"];
   const std::string name = creates ? text.new_name(sql::ObjectKind::sequence, relation, conditional) : text.existing(relation);
   const SequenceOptions options = SequenceOptions::of(text, root["options"]);
-  if (creates) return {name, true, conditional, {"CREATE SEQUENCE", {options.sequence().create_text(name, conditional)}}};
+  if (creates) return {name, true, conditional, {"CREATE SEQUENCE", creation_of(options.sequence(), name, conditional)}};
   const auto found = sql::find_sequence(text.schema(), sql::quote_name(name));
   if (!found && text.schema().find_table(name) != nullptr) stop("42809", fmt::format("\"{}\" is not a sequence", name));
   if (!found && !conditional) stop("42P01", fmt::format("relation \"{}\" does not exist", name));
   if (!found) return {name, false, conditional, {"ALTER SEQUENCE", {}}};
+  if (!found->of_key() && options.values.contains("restart"))
+    if (const sql::Sequence wanted = options.sequence(found->sequence); !counts_alike(wanted, found->sequence))
+      return {.sequence = name,
+              .script = {"ALTER SEQUENCE",
+                         replacement_of(*found->table, wanted, options.values.at("restart").value_or(wanted.start))}};
   return {.sequence = name,
           .conditional = conditional,
           .script = {"ALTER SEQUENCE", options.changes(text.schema(), *found)},

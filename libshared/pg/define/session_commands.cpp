@@ -20,10 +20,9 @@ TransactionModes modes_of(const Node& options) {
   return out;
 }
 
-/// SESSION AUTHORIZATION is the role here: whose rights statements have.
 std::string changed_setting(const Node& node) {
   const std::string name = text_of(node, "name");
-  return name == "session_authorization" ? "role" : name == "timezone" ? "TimeZone" : name;
+  return name == "timezone" ? "TimeZone" : name;
 }
 
 Command transaction(const Node& node, const Reading&) {
@@ -40,7 +39,7 @@ Command show(const Node& node, const Reading&) { return ShowCommand{text_of(node
 
 Command discard(const Node& node, const Reading&) {
   const std::string what = text_of(node, "target").substr(std::string_view{"DISCARD_"}.size());
-  return what == "ALL" || what == "TEMP" ? Command{DiscardCommand{what == "ALL"}} : NoCommand{"DISCARD " + what};
+  return what == "PLANS" ? NoCommand{"DISCARD PLANS"} : Command{DiscardCommand{what == "ALL", what == "SEQUENCES"}};
 }
 
 Command set_constraints(const Node& node, const Reading&) {

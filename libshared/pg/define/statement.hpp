@@ -23,6 +23,7 @@ struct Statement {
     std::optional<std::string> path;  // search_path; nullopt: there was no schema beside public
     std::vector<uint32_t> types;      // that the client has declared
     uint64_t role = sql::everybody;   // which decides what `path` means
+    Styles styles = {};               // which its casts to text follow
   };
 
   /// What the last portal made of `columns`, for the next one with the same formats and types.
@@ -63,6 +64,8 @@ struct Statement {
   /// 42501: the role, or the owner of a view that it reads, may not lock these rows.
   SqlResult<void> may_lock(sql::Session& session) const;
   bool has_modifying_ctes() const { return !written.modifying_ctes.empty(); }
+  /// It runs as several statements of the SQL session.
+  bool has_steps() const { return has_modifying_ctes() || written.merge || written.calls; }
   /// An error whose place is one in sql() gets that of the same word in the text.
   SqlError placed(SqlError error) const;
 

@@ -10,6 +10,7 @@
 #include "pg/define/column_default.hpp"
 #include "pg/define/columns.hpp"
 #include "pg/define/create_index.hpp"
+#include "pg/define/create_view.hpp"
 #include "pg/define/domain_rules.hpp"
 #include "pg/define/identity.hpp"
 #include "pg/define/key_orders.hpp"
@@ -18,6 +19,7 @@
 #include "pg/define/partition.hpp"
 #include "pg/define/sequence.hpp"
 #include "pg/define/stored_expression.hpp"
+#include "pg/define/strict_columns.hpp"
 #include "pg/query/tree/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/defaults.hpp"
@@ -171,6 +173,7 @@ class ElementWriter {
     column.domain = domain_of(text, type).value_or(Domain{}).name;
     column.spelled = type["arrayBounds"] ? "" : text.name_at(text.token_at(type.offset()));
     column.declared = declaration(text, type, collation);
+    if (text.reading().strict) check_new_column(node, column.declared);
     if (strict_ && (column.spelled == "integer" || column.spelled == "real")) column.declared = column.spelled;
     for (size_t i = 0; i < constraints.size(); ++i) {
       const Node& one = constraints.at(i);
@@ -194,8 +197,11 @@ class ElementWriter {
     const sql::Sequence drawn = identity == nullptr ? sql::Sequence{.owned = true} : identity_sequence(options, type);
     const sql::Identity kind = identity == nullptr ? sql::Identity::none : identity_in(identity->node);
     const bool in_key = column.clause("PRIMARY") != nullptr || is_named(key_, column.name);
-    if (in_key && column.clause("GENERATED") != nullptr)
-      unsupported("a generated column in a PRIMARY KEY", "make it UNIQUE and NOT NULL");
+    if (in_key && column.clause("GENERATED") != nullptr) {
+      if (column.text->reading().strict || alters())
+        unsupported("a generated column in a PRIMARY KEY", "make it UNIQUE and NOT NULL");
+      has_generated_key_ = true;
+    }
     const bool numbers_rows = in_key && !alters() && key_.size() <= 1 && counts_as_key(drawn);
     const bool as_in_sqlite = column.spelled == "integer" && column.clause("DEFAULT") == nullptr;
     const bool numbered = serial || identity != nullptr, counts = numbers_rows && (numbered || as_in_sqlite);
@@ -213,7 +219,7 @@ class ElementWriter {
                                            : "INT")
                     : with_collation(column.declared, *column.collation);
     if (!counts && (in_key || numbered) && column.clause("NOTNULL") == nullptr) out += " NOT NULL";  // SQLite's keys take NULL
-    if (numbered && !counts) out_.sequences.push_back(drawn.create_text(sequence, true));
+    if (numbered && !counts) add_sequence(drawn, sequence);
     if (numbered && (!counts || identity != nullptr)) out += " DEFAULT " + drawing_default(counts ? "" : sequence, kind);
     if (serial)
       out_.notices.push_back(fmt::format("CREATE TABLE will create implicit sequence \"{}\" for serial column \"{}.{}\"",
@@ -230,11 +236,17 @@ class ElementWriter {
   bool alters() const { return !table_.sql.empty(); }
   bool is_temporary() const { return place_of(schema_, table_.name).schema == temporary_schema; }
 
-  /// The sequences of temporary tables are shared by all sessions, but not with a stored table of the same name.
+  /// A temporary one may be left of a table that ON COMMIT has dropped.
+  void add_sequence(const sql::Sequence& sequence, const std::string& name) {
+    if (name.starts_with(temporary_prefix)) out_.sequences.push_back("DROP TABLE IF EXISTS temp." + sql::quote_name(name));
+    std::ranges::move(creation_of(sequence, name, true), std::back_inserter(out_.sequences));
+  }
   std::string serial_sequence_name(const std::string& column) const {
-    if (!is_temporary()) return sequence_name(table_.name, column);
-    const std::string name{place_of(schema_, table_.name).name};
-    return sequence_name(schema_.find_table(name) == nullptr ? name : name + "_temp", column);
+    return free_name(sequence_name(table_.name, column), [&](const std::string& name) {
+      const sql::Table* const other = is_temporary() ? schema_.find_table(name) : nullptr;
+      return other != nullptr &&
+             (!sql::Sequence::of(*other).value_or(sql::Sequence{}).owned || !sql::drawn_from(schema_, *other).empty());
+    });
   }
   std::string strict_sequence_name(const std::string& column) const {
     const auto is_taken = [&](const std::string& name) {
@@ -282,6 +294,13 @@ class ElementWriter {
       if (moves) out_.constraints.push_back(std::exchange(text, ""));
       return text;
     };
+    if (is_kind(node, "PRIMARY") && has_generated_key_) {  // SQLite refuses such a key
+      if (is_temporary()) return in_table("UNIQUE");
+      const std::string usual = fmt::format("{}_pkey", place_of(schema_, table_.name).name);
+      out_.uniques.push_back({node["conname"] ? std::string{node["conname"].text()} : usual, columns, words.included,
+                              clause.deferrable, clause.deferred, ordered, words.options});
+      return {};
+    }
     if (is_kind(node, "PRIMARY")) {
       if (column == nullptr || !alters())
         out_.notices.push_back(
@@ -331,7 +350,17 @@ class ElementWriter {
     out += "REFERENCES " + plain_name(itself ? table_.name : other);
     if (node["pk_attrs"]) out += " (" + name_list(names_of(node["pk_attrs"])) + ")";
     if (node["fk_matchtype"].text() == "f") out += node["fk_attrs"].size() > 1 ? sql::full_match_clause() : " MATCH FULL";
-    if (node["fk_del_set_cols"]) unsupported("ON DELETE SET NULL or SET DEFAULT of some columns", node.offset());
+    if (!itself && Partition::find(schema, other))
+      unsupported("a foreign key that refers to a partition", parent.offset(), "refer to the partitioned table");
+    const std::vector<std::string> own = names_of(node["fk_attrs"]);
+    std::vector<size_t> places;
+    for (const std::string& name : names_of(node["fk_del_set_cols"])) {
+      const size_t place_in_key = std::ranges::find(own, name) - own.begin();
+      if (!own.empty() && place_in_key == own.size())
+        stop("42P10", fmt::format("column \"{}\" referenced in ON DELETE SET action must be part of foreign key", name));
+      if (std::ranges::count(places, place_in_key) == 0) places.push_back(place_in_key);
+    }
+    out += sql::set_on_delete_clause(places);
     out += key_action("DELETE", node["fk_del_action"].text()) + key_action("UPDATE", node["fk_upd_action"].text());
     return out + (clause.deferred ? " DEFERRABLE INITIALLY DEFERRED" : clause.deferrable ? " DEFERRABLE" : "");
   }
@@ -339,9 +368,16 @@ class ElementWriter {
   /// LIKE copies what is stored, which is in SQLite's words already.
   void like(const Text& text, const Node& node) {
     const int64_t options = node["options"].number();
-    const sql::Table* const table = text.schema().find_table(text.existing(node["relation"]));
-    if (table == nullptr)
+    const std::string source = text.existing(node["relation"]), called = bound_name(schema_, source);
+    if (!has_relation(schema_, source))
       stop("42P01", fmt::format("relation \"{}\" does not exist", node["relation"]["relname"].text()), node["relation"].offset());
+    const sql::Table* table = schema_.find_table(source);
+    sql::Table shape;
+    if (table == nullptr || schema_.temporary_views.contains(table->id)) {
+      shape = shape_of(text, schema_.find_type(source) != nullptr ? "SELECT (NULL::" + called + ").*" : "TABLE " + called);
+      table = &shape;
+    }
+    if (sql::Sequence::of(*table)) stop("42809", "relation \"" + source + "\" is invalid in LIKE clause");
     std::vector<std::string> of_domains;
     for (const sql::Column& column : table->columns) {
       if (has_no_columns(table->columns)) break;
@@ -356,7 +392,8 @@ class ElementWriter {
     for (size_t i = 0; (options & like_constraints) != 0 && i < named.size(); ++i) {
       const std::string& name = named[i].name;
       if (const auto& check = descriptor_of(*table).checks[i]; !check.serves_partitions && !is_named(of_domains, name))
-        out_.constraints.push_back(constraint_name(sql::name_within(*table, name)) + check.sql);
+        out_.constraints.push_back(constraint_name(sql::name_within(*table, name)) +
+                                   (check.valid ? check.sql : sql::with_validity(check.sql, true)));
     }
     if ((options & like_indexes) != 0) copy_keys(*table);
   }
@@ -379,8 +416,7 @@ class ElementWriter {
     if (column.not_null || std::ranges::count(table.primary_key, column.id, &sql::KeyColumn::column) > 0) out += " NOT NULL";
     if (drawn) {
       const std::string sequence = identity_sequence_name(column.name);
-      out_.sequences.push_back(
-          (counts ? identity_sequence({}, checked_type(declared)) : drawn->sequence).create_text(sequence, true));
+      add_sequence(counts ? identity_sequence({}, checked_type(declared)) : drawn->sequence, sequence);
       return out + " DEFAULT " + drawing_default(sequence, identity);
     }
     const std::string value = counts ? nextval_text(sql::key_sequence_name(schema_, table)) : column.default_sql;
@@ -423,6 +459,7 @@ class ElementWriter {
   std::vector<std::string> key_;       // the columns of a PRIMARY KEY of the table
   std::vector<std::string> not_null_;  // the new columns that say so
   std::string key_column_;             // that says PRIMARY KEY itself
+  bool has_generated_key_ = false;     // which is stored as a UNIQUE constraint
   Elements out_;
 };
 

@@ -6,12 +6,16 @@
 #include "pg/define/command_readers.hpp"
 #include "pg/define/definition.hpp"
 #include "pg/define/names.hpp"
+#include "pg/define/objects.hpp"
+#include "pg/define/row_types.hpp"
 #include "pg/define/targets.hpp"
 #include "pg/parse/folding.hpp"
 #include "pg/parse/source_text.hpp"
+#include "pg/query/bind/collations.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/type_rules.hpp"
 #include "pg/translate/routine.hpp"
+#include "pg/type/collation.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
 
@@ -63,6 +67,10 @@ Command create_composite(const Node& node, const Reading& reading) {
   const std::string text = folded(reading.text);
   for (const Node& attribute : node["coldeflist"]) {
     const Node& type = attribute["typeName"];
+    if (const Node& names = attribute["collClause"]["collname"]; names && (reading.strict || !reading.schema.collations.empty()))
+      if (const std::string order = queries::collation_named(reading.schema, reading.path, names);
+          sorts_by_language(order) || (!order.empty() && !queries::text_order(reading.schema, {.type = oid::text}).empty()))
+        unsupported("a collation of an attribute");
     const std::string stored = stored_type(type["names"], reading);
     const size_t end = behind_type(text, type), behind = source_of(reading).behind_name(type.offset());
     // Readers of the stored type know no qualified names.
@@ -80,10 +88,12 @@ Command create_composite(const Node& node, const Reading& reading) {
 Command create_range(const Node& node, const Reading& reading) {
   const std::string name = created_name(sql::ObjectKind::range, node["typeName"], reading);
   std::string element;
+  bool by_bytes = false;
   for (const Node& option : node["params"]) {
     const std::string what{option_name(option)};
     const Node& value = option["arg"];
     const std::string given = sql::to_lower(value["names"] ? value["names"].back().text() : value.text());
+    by_bytes = by_bytes || (what == "collation" && given != "default");
     if (what == "subtype") element = given + (value["arrayBounds"] ? "[]" : "");
     else if (what == "canonical" || (what == "collation" && given != "default" && given != "c" && given != "posix"))
       stop("0A000", fmt::format("CREATE TYPE ... AS RANGE is not supported with {} = {}", what, given));
@@ -92,9 +102,13 @@ Command create_range(const Node& node, const Reading& reading) {
   }
   if (element.empty()) stop("42601", "type attribute \"subtype\" is required");
   const uint32_t type = type_of_cast(element);
+  if (element.ends_with("[]") || reading.schema.find_type(element) != nullptr)
+    stop("0A000", "ranges of " + element + " are not supported");
   if (type == oid::unknown) stop("42704", "type \"" + element + "\" does not exist");
   if (std::ranges::count(ranged_types, type) == 0)
     stop("0A000", "ranges of " + std::string{type_of(type).words} + " are not supported");
+  if (!by_bytes && !queries::text_order(reading.schema, {.type = type}).empty())
+    unsupported("a range of texts in the order of a language", "add collation = \"C\"");
   return TypeCommand{.kind = Change::range, .names = {name}, .labels = {}, .element = type};
 }
 
@@ -157,9 +171,11 @@ Command change_type_owner(const Node& node, const Reading& reading) {
 
 Command rename_attribute(const Node& node, const Reading& reading) {
   node.skip();
-  return as_command({"ALTER TYPE",
-                     existing_name(node["relation"], reading),
-                     {RenameField{text_of(node, "subname"), text_of(node, "newname")}}});
+  const std::string name = text_of(node, "subname"), wanted = text_of(node, "newname");
+  Definition out{"ALTER TYPE", existing_name(node["relation"], reading), {RenameField{name, wanted}}};
+  for (const std::string& table : define::tables_of_type(reading.schema, out.object, cascades(node)))
+    out.steps.emplace_back(PlainStep{define::renamed_part(table, node)});
+  return as_command(std::move(out));
 }
 
 Command alter_domain(const Node& node, const Reading& reading) {
@@ -207,6 +223,12 @@ void qualify_call(const Node& call, const Reading& reading, sql::Edits& edits, b
 void fix_names(const Node& node, const Reading& reading, sql::Edits& edits, bool in_condition) {
   in_condition = in_condition || node["contype"].text() == "CONSTR_CHECK";
   if (node.is("FuncCall")) qualify_call(node, reading, edits, in_condition);
+  if (const auto order =
+          node["collname"] ? queries::find_collation_named(reading.schema, reading.path, node["collname"]) : std::nullopt;
+      order && find_created_collation(reading.schema, *order) != nullptr) {
+    const size_t begin = token_behind(reading.text, node.offset());
+    edits.replace(begin, source_of(reading).behind_name(begin), shown_collation(reading.schema, *order));
+  }
   const Node& names = node["names"];
   if (!names) {
     for (const Node& child : node) fix_names(child, reading, edits, in_condition);
@@ -223,7 +245,6 @@ const CommandKinds type_commands{
     {{"CompositeTypeStmt"}, {}, create_composite},
     {{"CreateRangeStmt"}, {}, create_range},
     {{"DropStmt"}, {"OBJECT_TYPE"}, drop_types},
-    {{"DefineStmt"}, {"OBJECT_COLLATION"}, nullptr, "CREATE COLLATION", "use one of pg_collation, such as \"sv-x-icu\""},
     {{"DefineStmt"}, {"OBJECT_TYPE"}, nullptr, "CREATE TYPE but AS ENUM, AS RANGE and AS (columns)"},
     {{"RenameStmt", "AlterObjectSchemaStmt"}, {"OBJECT_TYPE", "OBJECT_DOMAIN"}, rename_type},
     {{"AlterOwnerStmt"}, {"OBJECT_TYPE", "OBJECT_DOMAIN"}, change_type_owner},

@@ -13,6 +13,7 @@
 #include "pg/define/partition.hpp"
 #include "pg/define/sequence.hpp"
 #include "pg/define/text.hpp"
+#include "pg/definer/partition_alteration.hpp"
 #include "pg/definer/planned_change.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/type/defaults.hpp"
@@ -109,7 +110,8 @@ std::vector<std::string> rebuilt_with_key(const sql::Schema& schema, const sql::
 }  // namespace
 
 std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
-  if (schemas().has_partitions() && Partition::find(*schema(), command.table)) return partitions_.alter_partition(command, alone);
+  if (schemas().has_partitions() && Partition::find(*with_temporaries(), command.table))
+    return PartitionAlteration{*this, relations_, command}.run(alone);
   if (command.if_exists && with_temporaries()->find_table(command.table) == nullptr)
     return skip(true, "42P01", is_missing("relation", command.table)), "ALTER TABLE";
   // A key's sequence and index are called as their table is: when that was renamed, they were.
@@ -131,13 +133,16 @@ std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
     const AlterCommand::Action& first = rest.front();
     if (!first.renamed.empty() || !first.constraint.empty()) store_constraint_names(command.table, first.renamed);
     const auto sequence = kept_sequence(first, *schema(), schema()->find_table(command.table));
-    if (sequence) begin();
+    const auto before = schemas().has_partitions() ? with_temporaries() : nullptr;
+    const bool has_partitions = before && !partitions_of(*before, command.table).empty();
+    if (sequence || (has_partitions && PartitionAlteration::follows(first))) begin();
     PlannedChange change{*this, changes_by(first, schema()->find_table(command.table))};
     change.run([&] {
       for (const AlterCommand::Action& action : rest.first(count))
         act(command, action, own && triggers.empty() && command.actions.size() == 1);
     });
     if (sequence) store_key_sequence(first.renamed.empty() ? first.renamed_to : command.table, *sequence);
+    if (has_partitions) PartitionAlteration{*this, relations_, command}.follow(*before, first);
     rest = rest.subspan(count);
   }
   routines_.give_triggers(triggers);
@@ -147,12 +152,11 @@ std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
 
 /// `sole`: it is all that the statement does.
 void AlterDefiner::act(const AlterCommand& command, const AlterCommand::Action& action, bool sole) {
-  if (action.trigger_switch) return switch_triggers(command.table, *action.trigger_switch);
   if (action.key_sequence) return begin(), store_key_sequence(command.table, *action.key_sequence);
   const std::string &column = action.column, &called = action.constraint, &dropped = action.dropped, &new_name = action.new_name,
                     &makes = action.index;
   const bool temporary = command.table.starts_with(temporary_prefix);
-  const auto schema = temporary ? with_temporaries() : this->schema();
+  const auto schema = schema_with(command.table);
   const auto* table = schema->find_table(command.table);
   std::string sql = action.sql;
   std::string constraint = called;
@@ -193,13 +197,14 @@ void AlterDefiner::act(const AlterCommand& command, const AlterCommand::Action& 
   }
   if (!dropped.empty() && table != nullptr && table->find_column(dropped) == nullptr)
     stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", dropped, command.table));
+  if (there && !constraint.empty() && new_name.empty()) relations_.release_key(*table, constraint, action.cascades);
   if (!constraint.empty() && new_name.empty() ? drop_numbering_key(sql, command.table, constraint) : add_key(sql, sole)) return;
   const bool adds = action.adds_column;
   const auto all = adds || !dropped.empty() ? with_temporaries() : nullptr;
   const sql::Table* const rows = all ? all->find_table(command.table) : nullptr;
   if (rows != nullptr) types_.follow_row_type(*rows, adds);
   std::vector<std::string> statements;
-  if (!dropped.empty() && table != nullptr && !temporary) statements = what_goes_with(*table, dropped);
+  if (!dropped.empty() && table != nullptr) statements = what_goes_with(*table, dropped);
   if (!makes.empty()) {
     const std::string name =
         free_name(makes, [&](const std::string& one) { return schema->find_table_of_index(one) != nullptr; });
@@ -208,7 +213,7 @@ void AlterDefiner::act(const AlterCommand& command, const AlterCommand::Action& 
     statements.push_back("DROP INDEX " + sql::quote_name(constraint));
   }
   if (!index && makes.empty() && !sql.empty()) statements.push_back(sql);
-  if (!dropped.empty() && table != nullptr && !temporary)
+  if (!dropped.empty() && table != nullptr)
     std::ranges::move(drops_of_sequence(*schema, *table, dropped), std::back_inserter(statements));
   run_together(statements, sole);
 }
@@ -219,13 +224,14 @@ std::vector<std::string> AlterDefiner::what_goes_with(const sql::Table& table, c
   const sql::Column* const dropped = table.find_column(column);
   std::vector<std::string> out;
   if (dropped == nullptr) return out;
+  const auto schema = schema_with(table.name);
   for (const IndexView& index : indexes_of(table)) {
     if (std::ranges::count(index.columns, dropped->id, &sql::KeyColumn::column) == 0 && !is_named(index.words.included, column))
       continue;
-    const bool alone = schema()->find_table_of_index(index.name) != nullptr;
+    const bool alone = schema->find_table_of_index(index.name) != nullptr;
     out.push_back(alone ? "DROP INDEX " + sql::quote_name(index.name) : drop + sql::quote_name(index.name));
   }
-  for (const ConstraintView& one : constraints_around(*schema(), {table.name})) {
+  for (const ConstraintView& one : constraints_around(*schema, {table.name})) {
     const bool in_it = std::ranges::count(one.columns, table.position(dropped->id) + 1) > 0;
     if (in_it && one.table->id == table.id) out.push_back(drop + sql::quote_name(one.name));
   }
@@ -234,13 +240,13 @@ std::vector<std::string> AlterDefiner::what_goes_with(const sql::Table& table, c
 
 /// 42P16: it changes a column of the partition key.
 void AlterDefiner::may_alter(const AlterCommand& command) {
-  const auto schema = this->schema();
+  const auto schema = with_temporaries();
   const sql::Table* const table = schema->find_table(command.table);
   if (table == nullptr) return;
-  const auto key = PartitionKey::of(*table).value_or(PartitionKey{});
+  const std::vector<std::string> key = partition_key_columns(*table);
   for (const AlterCommand::Action& action : command.actions)
     for (const std::string& changed : action.dropped.empty() ? action.retyped : std::vector{action.dropped})
-      if (is_named(key.columns, changed))
+      if (is_named(key, changed))
         stop("42P16", fmt::format("cannot {} column \"{}\" because it is part of the partition key of relation \"{}\"",
                                   action.dropped.empty() ? "alter" : "drop", changed, command.table));
 }
@@ -251,7 +257,7 @@ void AlterDefiner::may_alter(const AlterCommand& command) {
 /// it gets its key at once, for the ON CONFLICT and the foreign keys that follow.
 bool AlterDefiner::add_key(const std::string& sql, bool alone) {
   const auto key = sql::parse_add_primary_key(sql);
-  auto schema = this->schema();
+  auto schema = schema_with(key ? key->table : "");
   const sql::Table* table = key ? schema->find_table(key->table) : nullptr;
   if (table == nullptr) return false;
   std::vector<std::string> statements;
@@ -261,7 +267,8 @@ bool AlterDefiner::add_key(const std::string& sql, bool alone) {
                            " SET NOT NULL");
   const auto refers = [&](const sql::ForeignKey& one) { return one.parent == table; };
   std::vector<std::string> rest;
-  if (!state().surroundings.schema()->tables.contains(table->id) && std::ranges::none_of(sql::foreign_keys(*schema), refers)) {
+  const bool is_new = table->id < temporary_ids && !state().surroundings.schema()->tables.contains(table->id);
+  if (is_new && !sql::has_check_exceptions(*table) && std::ranges::none_of(sql::foreign_keys(*schema), refers)) {
     execute(std::exchange(statements, {}));
     schema = this->schema();
     rest = rebuilt_with_key(*schema, *schema->find_table(key->table), *key);
@@ -274,7 +281,7 @@ bool AlterDefiner::add_key(const std::string& sql, bool alone) {
 
 /// DROP CONSTRAINT of a key that numbers the rows: its column goes on doing so, by a sequence. False: it is another constraint.
 bool AlterDefiner::drop_numbering_key(const std::string& sql, const std::string& table, const std::string& constraint) {
-  const auto schema = this->schema();
+  const auto schema = schema_with(table);
   const sql::Table* const found = schema->find_table(table);
   const sql::Column* const column = found == nullptr ? nullptr : found->column(found->rowid_alias);
   if (column == nullptr || sql::Sequence::of(*found) || !sql::same_name(indexes_of(*found).front().name, constraint))

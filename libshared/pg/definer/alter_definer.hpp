@@ -13,9 +13,8 @@ namespace ddb::pg {
 
 class AlterDefiner : public Definer {
  public:
-  AlterDefiner(const Definer& base, RelationDefiner& relations, PartitionDefiner& partitions, RoutineDefiner& routines,
-               TypeDefiner& types)
-      : Definer{base}, relations_{relations}, partitions_{partitions}, routines_{routines}, types_{types} {}
+  AlterDefiner(const Definer& base, RelationDefiner& relations, RoutineDefiner& routines, TypeDefiner& types)
+      : Definer{base}, relations_{relations}, routines_{routines}, types_{types} {}
 
   std::string alter(const AlterCommand& command, bool alone);
 
@@ -27,7 +26,6 @@ class AlterDefiner : public Definer {
   bool drop_numbering_key(const std::string& sql, const std::string& table, const std::string& constraint);
 
   RelationDefiner& relations_;
-  PartitionDefiner& partitions_;
   RoutineDefiner& routines_;
   TypeDefiner& types_;
 };

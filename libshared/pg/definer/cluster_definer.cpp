@@ -3,15 +3,21 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "base/overloaded.hpp"
 #include "pg/define/names.hpp"
+#include "pg/definer/planned_change.hpp"
+#include "pg/parse/source_text.hpp"
 #include "pg/session/error_reports.hpp"
+#include "pg/type/collation.hpp"
 #include "sql/access/grants.hpp"
 #include "sql/access/password.hpp"
 #include "sql/access/rights.hpp"
 #include "sql/catalog/session_defaults.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/access_statement.hpp"
+#include "sql/parse/rewriter.hpp"
 
 namespace ddb::pg {
 
@@ -21,6 +27,17 @@ template <class Value>
 Value of_database(Result<Value> result) {
   if (!result) stop(database_error(result.error()));
   return *std::move(result);
+}
+
+/// A user who was let in without a role may name that user in a grant, as dumps name postgres.
+std::string with_current_user(const std::string& statement, std::string_view user) {
+  const auto tree = Tree::of(statement);
+  if (!tree || (!tree->root().is("GrantStmt") && !tree->root().is("AlterDefaultPrivilegesStmt"))) return statement;
+  sql::Edits edits{statement};
+  for (const Node* const role : nodes_with(tree->root(), "rolename"))
+    if ((*role)["rolename"].text() == user)
+      edits.replace(role->offset(), SourceText{statement}.behind_name(role->offset()), " CURRENT_USER ");
+  return edits.apply();
 }
 
 }  // namespace
@@ -41,11 +58,27 @@ void ClusterDefiner::create_database(const DatabaseCommand& command) {
   check_may_give(named);
   if (!command.source.empty()) copy_database(command);
   else if (const auto done = state().surroundings.databases.create(command.name); !done) stop(database_error(done.error()));
+  if (command.locale) store_locale(command);
   const sql::Role* const owner = named == nullptr ? present_role(access) : named;
   if (owner != nullptr && !owner->superuser) own_database(command.name, owner->id);
-  if (!command.locale.empty())
+}
+
+/// If this fails, no database with another order stays behind.
+void ClusterDefiner::store_locale(const DatabaseCommand& command) {
+  const auto stored = define::caught([&] {
+    const Connected made = of_database(state().surroundings.databases.connect(command.name, sql::UnknownName::borrow));
+    const auto* const copied = default_collation(*made.schema());
+    if (command.source.empty()) must(must(made.open_session({}))->execute(command.locale->encode(sql::default_collation_name)));
+    else if (copied != nullptr ? copied->order != command.locale->order : state().settings.parsed().strict)
+      stop("22023", "the new locale is incompatible with that of the template database", "use template0");
+    else if (copied == nullptr)
+      notice(Severity::warning, "01000", "the locale is ignored: texts sort by their bytes, as in the template");
+  });
+  if (!stored) (void)state().surroundings.databases.drop(command.name);
+  must(stored);
+  if (command.locale->icu_locale.empty() && tag_of_libc_locale(command.locale->lc_collate).empty())
     notice(Severity::warning, "01000",
-           fmt::format("the locale {} is ignored: texts sort by their bytes, unless their column has a COLLATE", command.locale));
+           fmt::format("the locale {} is not known: texts sort as in English", command.locale->lc_collate));
 }
 
 void ClusterDefiner::copy_database(const DatabaseCommand& command) {
@@ -130,18 +163,65 @@ void ClusterDefiner::own_database(const std::string& name, uint64_t role) {
 std::string ClusterDefiner::change_access(const AccessCommand& command, bool alone) {
   const auto access = state().roles();
   // Dumps name the owners that there were elsewhere; where there are none of them it is whoever loads it.
-  if (!command.owner.empty() && (!access || access->find(command.owner) == nullptr)) return command.tag;
+  if (!command.owner.empty() && (!access || access->find(command.owner) == nullptr)) {
+    if (state().settings.parsed().strict && command.owner != state().environment.user)
+      stop("42704", is_missing("role", command.owner));
+    return command.tag;
+  }
+  if (command.tag == "DROP OWNED")
+    return atomically(alone, [&] {
+      const auto owned = std::get<sql::request::OwnedBy>(must(sql::parse_access(sql::parse_statement(command.sql))));
+      drop_owned(owned.roles, owned.cascades);
+      return must(session().execute(command.sql)).tag;
+    });
   if (state().settings.parsed().strict)
     for (const std::string& database : sql::databases_named(must(sql::parse_access(sql::parse_statement(command.sql)))))
       if (!database.empty()) check_exists(database);
   if (!alone) begin();
-  must(session().execute(command.sql));
+  const std::string& user = state().environment.user;
+  const bool lacks_role = state().environment.role == sql::everybody && (!access || access->find(user) == nullptr);
+  must(session().execute(lacks_role ? with_current_user(command.sql, user) : command.sql));
   const sql::Role* const renamed = access ? access->find(command.renamed) : nullptr;
   if (renamed != nullptr && sql::is_md5_verifier(renamed->verifier)) notice("MD5 password cleared because of role rename");
   if (command.hashed)
     notice(Severity::warning, "01P01",
            "setting an MD5-encrypted password: whoever has read it can log in by it, so set the password itself soon");
   return command.tag;
+}
+
+void ClusterDefiner::drop_owned(const std::vector<std::string>& roles, bool cascades) {
+  const auto access = state().roles();
+  const auto schema = this->schema();
+  if (!access || !schema->access) return;
+  std::set<uint64_t> owners;
+  for (const std::string& name : roles) {
+    const sql::Role* const role = name.empty() ? present_role(access) : access->find(name);
+    if (role == nullptr || (!is_superuser() && !acts_as(role->id))) return;  // the session refuses the statement
+    owners.insert(role->id);
+  }
+  DropCommand views{.kind = "VIEW", .names = {}, .is_planned = true};
+  DropCommand tables{.kind = "TABLE", .names = {}, .cascades = cascades, .is_planned = true};
+  SchemaCommand spaces{.names = {}, .cascades = cascades};
+  for (const auto& [id, object] : schema->objects()) {
+    if (!owners.contains(schema->access->owner_of(id))) continue;
+    if (object.kind() == sql::ObjectKind::schema) spaces.names.push_back(object.identity.name);
+    else (object.kind() == sql::ObjectKind::partition ? tables : views).names.push_back(object.name);
+  }
+  for (const auto& [id, table] : schema->tables) {
+    if (!owners.contains(schema->access->owner_of(id))) continue;
+    const auto sequence = sql::Sequence::of(table);
+    if (!sequence) tables.names.insert(tables.names.begin(), table.name);  // DEFAULTs go before their sequences
+    else if (!sequence->owned || sql::drawn_from(*schema, table).empty()) tables.names.push_back(table.name);
+  }
+  // ALTER TYPE ... OWNER TO is not recorded, so a type must not take the columns of others with it.
+  std::vector<depend::Change> changes;
+  for (const std::string& name : views.names)
+    changes.push_back(depend::Change::dropping(name, cascades && !sql::is_type_kind(schema->find_object(name)->kind())));
+  for (const std::string& name : tables.names) changes.push_back(depend::Change::dropping(name, cascades));
+  if (!changes.empty()) PlannedChange{*this, changes}.run();
+  for (const DropCommand& all : {views, tables})
+    if (!all.names.empty()) perform(*Statement::of_command({}, all));
+  if (!spaces.names.empty()) perform(*Statement::of_command({}, spaces));
 }
 
 std::string ClusterDefiner::define_defaults(DefaultsCommand command, bool alone) {

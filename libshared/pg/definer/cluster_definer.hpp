@@ -19,9 +19,12 @@ class ClusterDefiner : public Definer {
 
  private:
   void create_database(const DatabaseCommand& command);
+  void store_locale(const DatabaseCommand& command);
   void copy_database(const DatabaseCommand& command);
   void drop_database(const DatabaseCommand& command);
   std::string give_database(const DatabaseCommand& command, bool alone);
+  /// Drops the objects of these roles in this database. An empty name is the present role.
+  void drop_owned(const std::vector<std::string>& roles, bool cascades);
   void check_exists(const std::string& database) const;
   bool exists(const std::string& database) const;
   /// 42501: the present role does not own the database, which has to exist.

@@ -1,5 +1,7 @@
 #include "pg/definer/definer.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "pg/catalog/catalog.hpp"
@@ -55,7 +57,9 @@ void Definer::replace(const sql::SchemaObject& former, const sql::Schema& before
   const auto after = schema();
   const sql::SchemaObject* const made = after->find_object(sql::parse_statement(statements.back()).head.object.back());
   if (made == nullptr || made->id == former.id) return;
-  must(connection_->inherit_rights(former.id, made->id));
+  const std::vector<std::string> were = sql::query_of(former).column_names(), are = sql::query_of(*made).column_names();
+  const auto same = std::ranges::mismatch(were, are).in1 - were.begin();
+  must(connection_->inherit_rights(former.id, made->id, static_cast<size_t>(same)));
   for (const sql::Trigger* const trigger : before.triggers_of(former.name)) execute_own(trigger->sql);
 }
 
@@ -100,7 +104,7 @@ void Definer::move_rows(const std::string& sql, bool checks_keys) {
   const std::string changed = sql::parse_statement(sql).head.dml.table;
   const auto fires = [&](const auto& entry) { return sql::same_name(entry.second.table, changed); };
   const DisableTriggers before = switches_.told();
-  const bool has_triggers = std::ranges::any_of(with_temporaries()->triggers, fires);
+  const bool has_triggers = std::ranges::any_of(schemas_.without_partition_tables()->triggers, fires);
   must(switches_.tell_session({.of_keys = !checks_keys, .of_triggers = has_triggers || before.of_triggers}));
   const auto stored = schema();
   const sql::Table* const table = stored->find_table(sql::parse_statement(sql).head.dml.table);
@@ -142,6 +146,14 @@ void Definer::with_rights_on(const sql::Table& table, const std::function<void()
 }
 
 void Definer::restate(std::vector<sql::Restatement> restatements) {
+  const auto is_temporary_table = [&](const sql::Restatement& one) {
+    return one.id >= temporary_ids && sql::parse_statement(one.sql).head.tag == "CREATE TABLE";
+  };
+  for (const sql::Restatement& one : restatements)
+    if (is_temporary_table(one))
+      execute({fmt::format("ALTER TABLE {} SET DEFINITION {}", sql::quote_name(sql::parse_statement(one.sql).head.object.back()),
+                           sql::quote_text(one.sql))});
+  std::erase_if(restatements, is_temporary_table);
   if (restatements.empty()) return;
   const auto stored = schema();
   for (sql::Restatement& one : restatements)
@@ -172,7 +184,7 @@ void Definer::store_key_sequence(const std::string& name, sql::KeySequence seque
 }
 
 void Definer::store_constraint_names(const std::string& name, std::string_view column) {
-  const auto stored = schema();
+  const auto stored = schema_with(name);
   const sql::Table* const table = stored->find_table(name);
   if (table == nullptr || table->text) return;
   const sql::ParsedStatement s = sql::parse_statement(table->sql);

@@ -34,6 +34,10 @@ class Definer {
  protected:
   std::shared_ptr<const sql::Schema> schema() { return schemas_.schema(); }
   std::shared_ptr<const sql::Schema> with_temporaries() { return schemas_.with_temporaries(); }
+  /// The one of these two that has this table with its own text.
+  std::shared_ptr<const sql::Schema> schema_with(std::string_view table) {
+    return table.starts_with(sql::temporary_prefix) ? with_temporaries() : schema();
+  }
   SchemaView& schemas() { return schemas_; }
   SessionState& state() const { return state_; }
   sql::Session& session() { return connection_.session(); }

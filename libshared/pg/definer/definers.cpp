@@ -4,15 +4,11 @@
 
 #include "base/overloaded.hpp"
 #include "pg/define/names.hpp"
+#include "pg/definer/trigger_switcher.hpp"
 
 namespace ddb::pg {
 
 std::string Definers::run(const Definition& definition, bool alone) {
-  const auto* const added = std::get_if<AddPartition>(&definition.steps.front());
-  const auto schema = this->schema();
-  const sql::Table* const attached = added != nullptr && added->attaches ? schema->find_table(added->name) : nullptr;
-  if (attached != nullptr && state().surroundings.schema()->tables.contains(attached->id))
-    return partitions.attach_shared(attached->name, alone, [&] { return run_steps(definition); });
   return atomically(alone, [&] { return run_steps(definition); });
 }
 
@@ -25,13 +21,14 @@ std::string Definers::run_steps(const Definition& definition) {
   const Overloaded step{[&](const PlainStep& plain) { perform(*Statement::of_command({}, plain.command)); },
                         [&](const ChangeAttribute& change) { types.step(definition.object, change); },
                         [&](const SwitchRowSecurity& change) { policies.step(definition.object, change); },
+                        [&](const SwitchTrigger& change) { TriggerSwitcher{*this}.step(definition.object, change); },
                         [&](const ChangePolicy& change) { policies.step(definition.object, change); },
                         [&](const ChangeDomain& change) { domains.step(definition.object, change); },
                         [&](const AdoptDomain& change) { domains.step(definition.object, change); },
                         [&](const auto& change) {
                           if constexpr (requires(ObjectDefiner& one, const std::string& name) { one.step(name, change); })
                             objects.step(definition.object, change);
-                          else partitions.step(definition.object, change);
+                          else partitions.with_all_rows([&] { partitions.step(definition.object, change); });
                         }};
   for (const Definition::Step& next : definition.steps) std::visit(step, next);
   return definition.tag;

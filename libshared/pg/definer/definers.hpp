@@ -3,6 +3,7 @@
 
 #include "pg/definer/alter_definer.hpp"
 #include "pg/definer/cluster_definer.hpp"
+#include "pg/definer/collation_definer.hpp"
 #include "pg/definer/domain_definer.hpp"
 #include "pg/definer/object_definer.hpp"
 #include "pg/definer/policy_definer.hpp"
@@ -21,10 +22,11 @@ class Definers : Definer {
   PartitionDefiner partitions{*this, relations};
   PolicyDefiner policies{*this};
   TypeDefiner types{*this};
+  CollationDefiner collations{*this};
   DomainDefiner domains{*this};
   ObjectDefiner objects{*this};
   RoutineDefiner routines{*this};
-  AlterDefiner tables{*this, relations, partitions, routines, types};
+  AlterDefiner tables{*this, relations, routines, types};
   SchemaDefiner namespaces{*this, partitions};
   ClusterDefiner cluster{*this};
 

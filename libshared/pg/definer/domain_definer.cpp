@@ -126,7 +126,7 @@ void DomainDefiner::check_parts_again(const std::string& table, define::DomainRu
 }
 
 void DomainDefiner::step(const std::string& table, const AdoptDomain& change) {
-  const auto schema = this->schema();
+  const auto schema = schema_with(table);
   const sql::Table* const found = schema->find_table(table);
   if (found == nullptr || found->find_column(change.column) == nullptr) return;  // the statement has dropped it
   if (!change.domain.empty()) restate({{found->id, sql::with_domain(found->sql, change.column, change.domain)}});
@@ -140,7 +140,7 @@ void DomainDefiner::change_rules(const std::string& table, const define::DomainR
   check_owner(stored, "table");
   const Reading reading{.text = "", .schema = *schema, .zone = state().settings.zone(), .path = schemas().search_path(*schema)};
   const auto next = define::DomainRules::of(*schema, stored, column);
-  if (next.not_null && !before.not_null && column.not_null && stored.id < temporary_ids)
+  if (next.not_null && !before.not_null && column.not_null)
     restate({{stored.id, sql::with_second_not_null(stored.sql, column.name)}});
   for (const std::string& action : before.changes_to(next, define::Text{reading}, stored))
     perform_all({fmt::format("ALTER TABLE {} {}", qualified_name(*schema, table), action)});

@@ -7,7 +7,9 @@
 #include "pg/define/command.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
+#include "pg/define/row_types.hpp"
 #include "pg/define/text.hpp"
+#include "pg/define/view_options.hpp"
 #include "pg/definer/planned_change.hpp"
 #include "pg/depend/dependencies.hpp"
 #include "pg/query/tree/null_keys.hpp"
@@ -18,6 +20,7 @@
 #include "pg/type/list_text.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/comments.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -68,8 +71,10 @@ void ObjectDefiner::step(const std::string& object, const RenameObject& change) 
   const bool is_type = is_type_kind(view->kind());
   if (stored == view->name || (!sql::same_name(stored, object) && has_relation(*schema, stored)))
     stop(is_type ? "42710" : "42P07", exists_already(is_type ? "type" : "relation", name));
+  const auto of_type = define::tables_of_type(*with_temporaries(), view->name, true);
   if (const auto type = Enumeration::of(*view)) must(Enumeration{stored, type->labels}.check_storable());
   PlannedChange{*this, {depend::Change::renaming(view->name, stored)}}.run();
+  for (const std::string& table : of_type) step(table, SetRowType{stored});
 }
 
 void ObjectDefiner::step(const std::string& object, const RenameField& change) {
@@ -86,22 +91,6 @@ void ObjectDefiner::step(const std::string& object, const RenameField& change) {
       .run();
 }
 
-void ObjectDefiner::step(const std::string& table, const SwitchTrigger& change) {
-  lock(table);
-  const auto schema = this->schema();
-  own_table(*schema, table);
-  std::vector<sql::Restatement> texts;
-  for (const sql::Trigger* const trigger : schema->triggers_of(table)) {
-    const auto command = trigger_command(*trigger);
-    if (!command && trigger->name == change.name)
-      define::unsupported("switching one trigger in SQLite's dialect", "say ALL, or USER");
-    if (command && (change.name.empty() || command->name == change.name))
-      texts.push_back({trigger->id, sql::with_trigger_state(trigger->sql, change.disables)});
-  }
-  if (texts.empty() && !change.name.empty()) stop("42704", is_missing("trigger \"" + change.name + "\" for table", table));
-  restate(texts);
-}
-
 void ObjectDefiner::step(const std::string& table, const RenameTrigger& change) {
   lock(table);
   const auto schema = this->schema();
@@ -109,9 +98,10 @@ void ObjectDefiner::step(const std::string& table, const RenameTrigger& change) 
   else own_table(*schema, table);
   const std::string noun = change.of_rule ? "rule" : "trigger";
   const auto stored = [&](const std::string& name) { return change.of_rule ? fmt::format("rule {} on {}", name, table) : name; };
-  depend::Dependencies dependencies{*schema, {.text = "", .schema = *schema}};
+  const auto seen = with_temporaries();
+  depend::Dependencies dependencies{*schema, {.text = "", .schema = *seen}};
   std::vector<sql::Restatement> texts;
-  for (const sql::Trigger* const trigger : schema->triggers_of(table)) {
+  for (const sql::Trigger* const trigger : triggers_on(*schema, table)) {
     const auto command = trigger_command(*trigger);
     const std::string name = command ? command->name : trigger->name;
     if (name == stored(change.new_name)) stop("42710", exists_already(noun + " \"" + change.new_name + "\" for relation", table));
@@ -192,7 +182,7 @@ void ObjectDefiner::step(const std::string& name, const AlterRoutine& change) {
 
 void ObjectDefiner::step(const std::string& name, const DeferForeignKey& change) {
   lock(name);
-  const auto schema = this->schema();
+  const auto schema = schema_with(name);
   const sql::Table& table = own_table(*schema, name);
   const sql::ParsedStatement s = sql::parse_statement(table.sql);
   for (const auto& [constraint, span] : sql::named_constraints(table, sql::foreign_keys(*schema, table))) {
@@ -243,7 +233,45 @@ void ObjectDefiner::step(const std::string& name, const AdoptIndex& change) {
   restate({{index->id, sql::with_role(text, sql::Uniqueness::Role::constraint)}});
 }
 
+void ObjectDefiner::step(const std::string& name, const SetRowType& change) {
+  lock(name);
+  const auto schema = schema_with(name);
+  const sql::Table& table = own_table(*schema, name);
+  if (!change.type.empty()) define::check_fits_type(*schema, table, change.type);
+  else if (define::row_type_of(*schema, table) == nullptr) stop("42809", "\"" + name + "\" is not a typed table");
+  restate({{table.id, sql::with_row_type(table.sql, change.type)}});
+}
+
+/// It is discarded unless the table's text has the constraint, and the role owns the table.
+void ObjectDefiner::step(const std::string& name, const CommentOnConstraint& change) {
+  lock(name);
+  const auto schema = this->schema();
+  const sql::Table* const table = schema->find_table(name);
+  if (table == nullptr || (!state().settings.parsed().strict && !must(session().rights())->owns(table->id))) return;
+  check_owner(*table, "table");
+  sql::TokenSpan tokens = sql::key_constraint(*table, change.name);
+  if (tokens.empty()) tokens = sql::key_constraint(*table, define::beside(*schema, name, change.name));
+  for (const auto& [constraint, span] : sql::named_constraints(*table, sql::foreign_keys(*schema, *table)))
+    if (sql::name_within(*table, constraint) == change.name) tokens = span;
+  const sql::ParsedStatement s = sql::parse_statement(table->sql);
+  const size_t body = tokens.first + (s.is(tokens.first, "CONSTRAINT") ? 2 : 0);
+  if (!tokens.empty()) restate({{table->id, sql::with_comment_behind(s, body, change.text)}});
+}
+
 /// Earlier releases accepted it from any role, and discarded it.
+void ObjectDefiner::step(const std::string& name, const ChangeView& change) {
+  const auto schema = with_temporaries();
+  const sql::View* const view = schema->find_view(name);
+  if (!has_relation(*schema, name)) stop("42P01", is_missing("relation", name));
+  if (place_of(*schema, name).schema == temporary_schema)
+    stop("0A000", "ALTER VIEW of a temporary view is not supported", "replace it");
+  if (view == nullptr || view->kind() != sql::ObjectKind::view) stop("42809", fmt::format("\"{}\" is not a view", name));
+  check_owner(*view);
+  if (std::string text = define::changed_view(*view, change, *schema); text != view->sql)
+    restate_exactly({{view->id, std::move(text)}});
+  if (change.invoker) execute_own(define::invoker_statement(name, *change.invoker));
+}
+
 void ObjectDefiner::step(const std::string& object, const SetComment& change) {
   const auto schema = this->schema();
   const sql::SchemaObject* const view = schema->find_object(object);

@@ -16,13 +16,15 @@ class ObjectDefiner : public Definer {
   void step(const std::string& object, const RenameObject& change);
   void step(const std::string& object, const RenameField& change);
   void step(const std::string& table, const RenameTrigger& change);
-  void step(const std::string& table, const SwitchTrigger& change);
   void step(const std::string& table, const MoveParts& change);
   void step(const std::string& space, const RenameSchema& change);
   void step(const std::string& routine, const AlterRoutine& change);
   void step(const std::string& table, const DeferForeignKey& change);
   void step(const std::string& table, const AdoptIndex& change);
+  void step(const std::string& name, const ChangeView& change);
   void step(const std::string& object, const SetComment& change);
+  void step(const std::string& name, const CommentOnConstraint& change);
+  void step(const std::string& name, const SetRowType& change);
 
  private:
   /// 42P01, 42501.

@@ -1,43 +1,44 @@
-// Partitions (define/partition.hpp) that are added, changed and removed.
+// Partitions (define/partition.hpp) that are added and removed.
 #pragma once
 
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "pg/define/definition.hpp"
-#include "pg/define/partition.hpp"
+#include "pg/definer/partition_store.hpp"
 #include "pg/definer/relation_definer.hpp"
 
 namespace ddb::pg {
 
+class AttachedTable;
+
 class PartitionDefiner : public Definer {
  public:
-  PartitionDefiner(const Definer& base, RelationDefiner& relations) : Definer{base}, relations_{relations} {}
+  PartitionDefiner(const Definer& base, RelationDefiner& relations) : Definer{base}, relations_{relations}, store_{base} {}
 
-  void step(const std::string& table, const PartitionBy& partitioning);
+  void step(const std::string& object, const PartitionBy& partitioning);
   void step(const std::string& parent, const AddPartition& added);
   void step(const std::string& parent, const DetachPartition& detached);
   void step(const std::string& parent_index, const AttachIndex& attached);
-  /// ATTACH PARTITION of a table that others know: `steps` runs the definition once nobody can change the table.
-  std::string attach_shared(const std::string& table, bool alone, const std::function<std::string()>& steps);
-  std::string alter_partition(const AlterCommand& command, bool alone);
   /// Any DROP of relations, which may be or have partitions.
   std::string drop(const DropCommand& command, bool alone);
-  /// Any TRUNCATE.
-  std::string truncate(const TruncateCommand& command, bool alone);
+  /// Runs steps that have to see all rows of the role's tables, in spite of FORCE ROW LEVEL SECURITY.
+  void with_all_rows(const std::function<void()>& steps);
 
  private:
-  void evaluate(PartitionBound::Value& value, const sql::Table& table, const std::string& column);
-  PartitionBound evaluated(const Partitioning& all, PartitionBound bound);
-  void share_foreign_keys(const sql::Schema& schema, const Partitioning& all, const std::string& name);
-  void attach(const sql::Schema& schema, const Partition& partition);
-  void delete_rows(const Partition& partition);
-  void remove_late_rows(const std::string& parent, const std::string& condition, const std::string& table);
-  void fit_parent(const std::string& parent);
+  void evaluate(PartitionBound::Value& value, const Kind& kind);
+  PartitionBound evaluated(const Partitioning& bounds, PartitionBound bound);
+  void attach(const sql::Schema& before, const AttachedTable& attached, Partition partition);
+  std::vector<std::string> move_below(const sql::Schema& before, const Partition& from, const Partition& to);
+  void pass_rights(uint64_t former, const std::string& relation);
+  void check_unreferenced(const Partition& partition, SqlState violation);
+  void remove(const Partition& partition, Partitioning bounds, const std::string& heir);
+  void remove_late_rows(const std::string& parent, const Partition& partition, const std::string& heir);
   void drop_partition(const std::string& name, bool cascades);
-  void alter_one(const Partition& partition, const AlterCommand::Action& action);
 
   RelationDefiner& relations_;
+  PartitionStore store_;
 };
 
 }  // namespace ddb::pg

@@ -42,8 +42,7 @@ void PolicyDefiner::may_secure(const std::string& table) {
   if (!has_relation(*schema, table)) stop("42P01", is_missing("relation", table));
   if (found == nullptr || sql::Sequence::of(*found) || find_query(*schema, table) != nullptr)
     stop("42809", "\"" + table + "\" is not a table");
-  if (found->id >= temporary_ids || Partition::find(*schema, table))
-    stop("0A000", "row-level security is not supported for temporary tables and partitions");
+  if (found->id >= temporary_ids) stop("0A000", "row-level security is not supported for temporary tables");
   lock(table);
 }
 

@@ -8,12 +8,15 @@
 #include "pg/catalog/constraints.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
-#include "pg/define/partition_table.hpp"
+#include "pg/define/partition_parts.hpp"
 #include "pg/define/sequence.hpp"
+#include "pg/definer/collation_definer.hpp"
 #include "pg/definer/planned_change.hpp"
+#include "pg/execute/unpopulated.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
+#include "sql/parse/sources.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/old_definitions.hpp"
@@ -23,13 +26,18 @@ namespace ddb::pg {
 
 namespace {
 
-/// Constraints of other tables that refer to one of these.
-std::vector<ConstraintView> references_to(const std::vector<std::string>& tables, const sql::Schema& schema) {
-  std::vector<ConstraintView> out;
-  for (ConstraintView& one : constraints_around(schema, tables))
-    if (one.parent != nullptr && is_named(tables, one.parent->name) && !is_named(tables, one.table->name))
-      out.push_back(std::move(one));
-  return out;
+/// Returns another table or partition with a foreign key to the rows of one of these; nullptr: there is none.
+const sql::Table* referring_table(const std::vector<std::string>& tables, const sql::Schema& schema) {
+  std::vector<std::string> roots, emptied = tables;
+  for (const std::string& name : tables) {
+    roots.push_back(root_of(schema, name));
+    for (const Partition& below : partitions_of(schema, name)) emptied.push_back(below.name);
+  }
+  for (const ConstraintView& one : constraints_around(schema, roots))
+    if (one.parent != nullptr && one.table->id < temporary_ids && is_named(roots, one.parent->name) &&
+        !is_named(emptied, one.table->name))
+      return one.table;
+  return nullptr;
 }
 
 /// Those that refer to others go first, so that no row is left without its parent.
@@ -92,6 +100,25 @@ std::vector<std::string> drops_of_drawing_defaults(const DropCommand& command, c
   return out;
 }
 
+/// Statements that drop the temporary views and sequences that go with these relations. 2BP01, if `strict`: it does not cascade.
+std::vector<std::string> drops_of_temporaries(const DropCommand& command, const sql::Schema& all, bool strict) {
+  std::vector<std::string> gone = command.names, out;
+  const auto is_gone = [&](const std::string& name) { return is_named(gone, name); };
+  for (size_t known = 0; (command.cascades || strict) && std::exchange(known, gone.size()) < gone.size();) {
+    for (const auto& [id, view] : all.temporary_views) {
+      if (is_gone(view.name) || !sql::may_use_relation(sql::parse_statement(view.sql), is_gone)) continue;
+      if (!command.cascades) stop("2BP01", "cannot drop it because view " + view.name + " depends on it", "use DROP ... CASCADE");
+      gone.push_back(view.name);
+      out.push_back("DROP VIEW temp." + sql::quote_name(view.name));
+    }
+  }
+  for (const std::string& name : command.names)
+    if (const sql::Table* const table = all.find_table(name); table != nullptr && table->id >= temporary_ids)
+      for (const std::string& own : sql::sequences_of(all, *table))
+        out.push_back("DROP TABLE IF EXISTS temp." + sql::quote_name(own));
+  return out;
+}
+
 }  // namespace
 
 std::string RelationDefiner::run_script(const ScriptCommand& command, bool alone) {
@@ -119,7 +146,7 @@ std::string RelationDefiner::run_script(const ScriptCommand& command, bool alone
 
 std::string RelationDefiner::create(const CreateCommand& command, std::span<const sql::Parameter> parameters, bool alone) {
   const sql::Head head = sql::parse_statement(command.sql).head;
-  const bool there = !head.temporary && !head.object.empty() && schema()->find_table(head.object.back()) != nullptr;
+  const bool there = !head.object.empty() && schema_with(head.object.back())->find_table(head.object.back()) != nullptr;
   const bool several = !there && (!command.before.empty() || !command.after.empty()), own = is_own(alone);
   if (several) execute(command.before);
   std::string tag =
@@ -142,14 +169,14 @@ std::string RelationDefiner::run_create(const Statement& statement, std::span<co
 
 bool RelationDefiner::index_partition(const std::string& create) {
   const sql::ParsedStatement s = sql::parse_statement(create);
-  const auto schema = this->schema();
+  const auto schema = with_temporaries();
   const auto partition = s.head.tag == "CREATE INDEX" ? Partition::find(*schema, s.own_name(s.head.on_table)) : std::nullopt;
   if (!partition) return false;
   std::vector<std::string> columns;
   const auto index = sql::IndexDescriptor::decode(create);
   for (const std::string& key : index.columns) columns.push_back(sql::unquote(key));
-  const bool implied = s.is(1, "UNIQUE") && is_unique_in(*schema->find_table(partition->parent), columns);
-  if (!implied || !index.is_constraint()) execute_own(index_on_parent(create, *partition));
+  const bool implied = s.is(1, "UNIQUE") && is_unique_in(*schema->find_table(parent_of(*schema, *partition)), columns);
+  if (!implied || !index.is_constraint()) execute_own(index_on_root(create, *partition));
   return true;
 }
 
@@ -198,36 +225,50 @@ void RelationDefiner::await_writers(const std::vector<std::string>& tables) {
   must(waited);
 }
 
+std::string RelationDefiner::truncate(const TruncateCommand& command, bool alone) {
+  return atomically(alone, [&] { return truncate(command); });
+}
+
 std::string RelationDefiner::truncate(const TruncateCommand& command) {
-  const auto schema = this->schema();
-  std::vector<std::string> tables = command.tables;
-  for (auto others = references_to(tables, *schema); !others.empty(); others = references_to(tables, *schema)) {
+  const auto schema = this->schema(), seen = with_temporaries();
+  std::vector<std::string> tables = command.tables, roots;
+  while (const sql::Table* const other = referring_table(tables, *seen)) {
     if (!command.cascades)
       stop("0A000", "cannot truncate a table referenced in a foreign key constraint",
-           "Truncate table \"" + others[0].table->name + "\" at the same time, or use TRUNCATE ... CASCADE.");
-    const auto whole =
-        std::ranges::find_if(others, [](const ConstraintView& one) { return !one.name.ends_with(sql::partial_key_suffix); });
-    if (whole == others.end())
-      stop("0A000", "TRUNCATE cannot cascade to single partitions", "use DELETE, or name their partitioned table too");
-    tables.push_back(whole->table->name);
+           fmt::format("Truncate table \"{}\" at the same time, or use TRUNCATE ... CASCADE.", other->name));
+    tables.push_back(other->name);
   }
-  await_writers(tables);
+  for (const std::string& name : std::vector{tables}) {
+    if (const std::string root = root_of(*seen, name); !is_named(roots, root)) roots.push_back(root);
+    for (const Partition& below : partitions_of(*seen, name)) std::erase(tables, below.name);
+  }
+  await_writers(roots);
   const auto run = [&](sql::TruncatePhase phase, const std::vector<std::string>& order) {
     for (const std::string& table : order) {
-      if (phase != sql::TruncatePhase::rows && with_temporaries()->triggers_of(table).empty()) continue;
+      const auto partition = Partition::find(*with_temporaries(), table);
+      const std::string& root = partition ? partition->root : table;
+      const bool has_triggers = !seen->triggers_of(root).empty() || !this->schema()->triggers_of(root).empty();
+      if (phase != sql::TruncatePhase::rows && !has_triggers) continue;
       begin();
-      must(executor().execute_own("TRUNCATE " + sql::quote_name(table), {.truncate_phase = phase}));
+      if (partition && phase == sql::TruncatePhase::rows)
+        move_rows(fmt::format("DELETE FROM {} WHERE {}", sql::quote_name(root), partition->condition));
+      else
+        must(executor().execute_own("TRUNCATE " + sql::quote_name(root),
+                                    {.truncate_phase = phase, .partition = partition ? partition->id : 0}));
     }
   };
   run(sql::TruncatePhase::before, tables);
-  run(sql::TruncatePhase::rows, children_first(tables, *schema));
+  for (const std::string& root : children_first(roots, *schema))
+    for (const std::string& table : tables)
+      if (sql::same_name(root_of(*seen, table), root)) run(sql::TruncatePhase::rows, {table});
   std::vector<std::string> statements;
   for (const auto& name : command.restart ? tables : std::vector<std::string>{}) {
-    const sql::Table* const table = schema->find_table(name);
+    const auto all = schema_with(name);
+    const sql::Table* const table = all->find_table(name);
     for (const sql::Column& column : table == nullptr ? std::vector<sql::Column>{} : table->columns) {
-      const bool key = column.id == table->rowid_alias;
+      const bool key = column.id == table->rowid_alias && table->id < temporary_ids;
       const std::string sequence = key ? sql::quote_name(sql::key_sequence_name(*schema, *table)) : sql::drawn_by(column);
-      const auto found = sequence.empty() ? std::nullopt : sql::find_sequence(*schema, sequence);
+      const auto found = sequence.empty() ? std::nullopt : sql::find_sequence(*all, sequence);
       if (!found || (!key && !found->sequence.owned)) continue;
       must(transaction().effects().restarts().note(sequence));
       statements.push_back(fmt::format("SELECT setval({}, {}, 0)", sql::quote_text(sequence), found->sequence.start));
@@ -256,6 +297,8 @@ std::string RelationDefiner::drop(const DropCommand& command, bool alone) {
       if (find_query(*schema, name) != nullptr)
         stop("42809", "\"" + name + "\" is not a table", "Use DROP MATERIALIZED VIEW to remove a materialized view.");
   }
+  const bool own = is_own(alone);
+  const auto all = with_temporaries();
   std::vector<depend::Change> changes;
   for (const auto& name : command.if_exists ? std::vector<std::string>{} : command.names) {
     const bool there = command.kind == "TABLE"  ? with_temporaries()->find_table(name) != nullptr
@@ -265,7 +308,9 @@ std::string RelationDefiner::drop(const DropCommand& command, bool alone) {
   }
   for (const auto& name : kind == "TABLE" ? children_first(command.names, *schema) : command.names) {
     const sql::Table* const table = schema->find_table(name);
-    if (command.kind == "SEQUENCE" && (table != nullptr ? !sql::Sequence::of(*table) : has_temporary(*with_temporaries(), name)))
+    if (const sql::Table* const indexed = kind == "INDEX" ? schema->find_table_of_index(name) : nullptr)
+      release_key(*indexed, name, command.cascades);
+    if (command.kind == "SEQUENCE" && all->find_table(name) != nullptr && !sql::Sequence::of(*all->find_table(name)))
       stop("42809", "\"" + name + "\" is not a sequence", "Use DROP TABLE to remove a table.");
     if (command.if_exists && kind == "TABLE" && with_temporaries()->find_table(name) == nullptr) {
       skip(true, "42P01", is_missing(sql::to_lower(command.kind), name));
@@ -276,7 +321,9 @@ std::string RelationDefiner::drop(const DropCommand& command, bool alone) {
     if (!command.is_planned && (kind == "TABLE" ? table != nullptr : kind == "VIEW" && schema->find_object(name) != nullptr))
       changes.push_back(depend::Change::dropping(name, command.cascades));
   }
+  std::ranges::move(drops_of_temporaries(command, *all, state().settings.parsed().strict), std::back_inserter(statements));
   PlannedChange{*this, changes}.run(statements, alone);
+  if (own) commit();
   return "DROP " + command.kind;
 }
 
@@ -290,13 +337,14 @@ std::string RelationDefiner::define_sequence(const SequenceCommand& command, boo
   const std::string& name = command.sequence;
   if (command.restarts && !is_own(alone)) must(transaction().effects().restarts().note(sql::quote_name(name)));
   if (!numbers_a_column(name)) {
-    const auto schema = this->schema();
+    const auto schema = schema_with(name);
     if (!command.creates && command.conditional && schema->find_table(name) == nullptr)
       return skip(true, "42P01", is_missing("relation", name)), command.script.tag;
     // It is called as its table is: when that was renamed, it was.
     const bool is_there = sql::find_sequence(*schema, sql::quote_name(name)).has_value();
     if (!command.new_name.empty() && schema->find_table(name) == nullptr && numbers_a_column(command.new_name))
       return command.script.tag;
+    if (!command.creates && command.new_name.empty() && is_there) return alter_sequence(command, alone);
     if (command.new_name.empty() || !is_there) return run_script(command.script, alone);
     PlannedChange{*this, {depend::Change::renaming(name, command.new_name)}}.run(command.script.statements, alone);
     return command.script.tag;
@@ -318,6 +366,41 @@ std::string RelationDefiner::define_sequence(const SequenceCommand& command, boo
   if (!sql::same_name(name, usual)) return run_script(command.script, alone);  // releases have left the name free after a rename
   skip(command.conditional, "42P07", exists_already("relation", name));
   return command.script.tag;
+}
+
+/// The script may replace the sequence by another, which gets its owner and grants.
+std::string RelationDefiner::alter_sequence(const SequenceCommand& command, bool alone) {
+  const auto before = schema();
+  const sql::Table* const old = before->find_table(command.sequence);
+  if (old == nullptr || command.script.statements.size() < 2) return run_script(command.script, alone);
+  return atomically(alone, [&] {
+    check_owner(*old, "sequence");
+    execute(command.script.statements);
+    if (const uint64_t now = schema()->find_table(old->name)->id; now != old->id) must(session().inherit_rights(old->id, now));
+    return command.script.tag;
+  });
+}
+
+void RelationDefiner::release_key(const sql::Table& table, const std::string& index, bool cascades) {
+  if (!cascades && !state().settings.parsed().strict) return;
+  const auto schema = schema_with(table.name);
+  const std::vector<IndexView> indexes = indexes_of(table);
+  for (const ConstraintView& key : constraints_around(*schema, {table.name})) {
+    if (key.parent == nullptr || key.parent->name != table.name) continue;
+    const auto serves = [&](const IndexView& one) {
+      std::vector<size_t> columns;
+      for (size_t i = 0; i < one.keys; ++i) columns.push_back(table.position(one.columns[i].column) + 1);
+      return one.unique && one.where.empty() && std::ranges::is_permutation(columns, key.parent_columns);
+    };
+    if (std::ranges::count_if(indexes, serves) != 1 || !sql::same_name(std::ranges::find_if(indexes, serves)->name, index))
+      continue;
+    if (!cascades)
+      stop("2BP01",
+           fmt::format("cannot drop {} because constraint {} on table {} depends on it", index, key.name, key.table->name),
+           "use DROP ... CASCADE");
+    store_constraint_names(key.table->name);
+    execute({fmt::format("ALTER TABLE {} DROP CONSTRAINT {}", sql::quote_name(key.table->name), sql::quote_name(key.name))});
+  }
 }
 
 /// One that its table gives its name has that already, as when the table was renamed.
@@ -362,6 +445,7 @@ std::string RelationDefiner::reindex(const ReindexCommand& command) {
       one = &table;
   const std::string& name = command.index.empty() ? command.table : command.index;
   if (one == nullptr && !name.empty()) stop("42P01", is_missing("relation", name));
+  CollationDefiner{*this}.rebuild_outdated(one, true);
   // This checks the client's rights.
   must(session().execute(one == nullptr ? "REINDEX" : "REINDEX " + sql::quote_name(one->name)));
   forms_.form_columns(*schema, one);
@@ -383,8 +467,16 @@ std::string RelationDefiner::create_materialized(const MaterializedCommand& comm
   std::string tag = "CREATE MATERIALIZED VIEW";
   if (has_relation(*schema(), name)) return skip(command.conditional, "42P07", exists_already("relation", name)), tag;
   const std::string made = create_as(command.table, {}, false);
+  note_population(name, command.table.fills);
   execute_own(command.view);
   return command.table.fills ? made : tag;
+}
+
+void RelationDefiner::note_population(const std::string& name, bool is_populated) {
+  const auto now = schema();
+  if (const sql::Table* const table = now->find_table(name);
+      table != nullptr && descriptor_of(*table).is_populated != is_populated)
+    restate({{table->id, sql::with_population(table->sql, is_populated)}});
 }
 
 /// Releases before 0.4.0 gave only the table to a new owner, and not the view with its query.
@@ -413,6 +505,8 @@ std::string RelationDefiner::refresh_materialized(const MaterializedCommand& com
   match_owners(name);
   const std::string insertion = "INSERT INTO " + bound_name(*now, name) + " SELECT * FROM " + bound_name(*now, query_name(name));
   return atomically(alone, [&] {
+    note_population(name, command.filled);
+    if (command.filled && state().settings.parsed().strict) must(check_populated(find_query(*now, name)->sql, *now));
     as_owner(*table, [&] {
       execute_own("DELETE FROM " + sql::quote_name(name));
       if (command.filled) execute_own(must(planner().read_own(insertion))->sql());

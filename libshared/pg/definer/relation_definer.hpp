@@ -26,15 +26,20 @@ class RelationDefiner : public Definer {
   std::string define_sequence(const SequenceCommand& command, bool alone);
   /// See define/materialized.hpp.
   std::string define_materialized(const MaterializedCommand& command, bool alone);
-  /// Of tables that are no partitions.
   /// Needs an open transaction.
-  std::string truncate(const TruncateCommand& command);
+  std::string truncate(const TruncateCommand& command, bool alone);
   /// Waits for open transactions that have changed these tables.
   void await_writers(const std::vector<std::string>& tables);
   /// Of relations that are no partitions, and have none.
   std::string drop(const DropCommand& command, bool alone);
 
+  /// Before a unique index or a key is dropped: CASCADE drops the foreign keys that need it. Without, 2BP01 under ddb.strict.
+  void release_key(const sql::Table& table, const std::string& index, bool cascades);
+
  private:
+  std::string truncate(const TruncateCommand& command);
+  std::string alter_sequence(const SequenceCommand& command, bool alone);
+  void note_population(const std::string& name, bool is_populated);
   void note_at_commit(const OnCommit& action);
   bool numbers_a_column(std::string_view sequence);
   std::string create_materialized(const MaterializedCommand& command);

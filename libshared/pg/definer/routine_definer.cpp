@@ -7,7 +7,7 @@
 
 #include "pg/define/alter_table.hpp"
 #include "pg/define/names.hpp"
-#include "pg/define/partition.hpp"
+#include "pg/define/partition_table.hpp"
 #include "pg/define/read_definition.hpp"
 #include "pg/definer/planned_change.hpp"
 #include "pg/depend/mentions.hpp"
@@ -33,10 +33,14 @@ bool is_called(const sql::Trigger& trigger, std::string_view name, std::string_v
   return sql::same_name(trigger.name, name) || trigger.name.starts_with(fmt::format("{} on {}, ", name, trigger.table));
 }
 
-std::vector<std::string> drops_of(const sql::Schema& schema, std::string_view name, std::string_view table) {
+std::vector<std::string> drops_of(const sql::Schema& schema, std::string_view name, std::string_view table,
+                                  SqlState if_inherited = SqlState::dependent_objects_still_exist) {
   std::vector<std::string> out;
-  for (const auto& [id, trigger] : schema.triggers)
-    if (is_called(trigger, name, table)) out.push_back("DROP TRIGGER " + sql::quote_name(trigger.name));
+  for (const auto& [id, trigger] : schema.triggers) {
+    if (!is_called(trigger, name, table)) continue;
+    if (is_inherited(id)) stop(if_inherited, fmt::format(R"(partition "{}" inherits trigger "{}" from its parent)", table, name));
+    out.push_back("DROP TRIGGER " + sql::quote_name(trigger.name));
+  }
   return out;
 }
 
@@ -229,14 +233,19 @@ void RoutineDefiner::renew_copies(const Routine& routine) {
   for (const auto& [id, table] : schema->tables) {
     if (id >= temporary_ids || table.text) continue;
     define::TableChanges changes{*schema, table.name, false};
+    std::vector<Retranslation> renewed;
     try {
-      changes.replace(renewed_expressions(*schema, table, schemas().search_path(*schema)), {}, {});
+      renewed = renewed_expressions(*schema, table, schemas().search_path(*schema));
     } catch (const queries::Refusal& refusal) {
       if (depend::Candidates{*schema, routine.name}.include(table))
         notice(
             Severity::warning, "01000",
             fmt::format("table {} keeps the former definition of {}: {}", table.name, routine.name, refusal.error.error.message));
     }
+    if (state().settings.parsed().strict && std::ranges::any_of(renewed, &Retranslation::rewrites_rows))
+      define::unsupported("replacing a function that a generated column of " + table.name + " calls",
+                          "turn ddb.strict off to compute the column anew");
+    changes.replace(renewed, {}, {});
     if (AlterCommand command = changes.take(); !command.actions.empty()) perform(*Statement::of_command({}, std::move(command)));
   }
 }
@@ -258,6 +267,8 @@ std::string RoutineDefiner::define_routine(const DropFunctionCommand& command, b
     const sql::SchemaObject& view = *schema->find_routine(found[0]);
     if (command.tag != "DROP ROUTINE" && Routine::of(view)->aggregate.has_value() != (command.tag == "DROP AGGREGATE"))
       stop("42809", found[0] + (command.tag == "DROP AGGREGATE" ? " is not an aggregate" : " is an aggregate function"));
+    if (command.tag != "DROP ROUTINE" && command.tag != "DROP " + Routine::of(view)->kind() && state().settings.parsed().strict)
+      stop("42809", found[0] + " is a " + sql::to_lower(Routine::of(view)->kind()));
     changes.push_back(depend::Change::dropping(view.name, command.cascades));
     statements.push_back("DROP VIEW IF EXISTS " + sql::quote_name(found[0]));
   }
@@ -273,15 +284,21 @@ std::vector<std::string> RoutineDefiner::trigger_statements(const TriggerCommand
   if (!has_relation(*schema, command.table)) stop("42P01", is_missing("relation", command.table));
   if (table != nullptr && is_instead) stop("42809", "\"" + command.table + "\" is a table");
   if (table == nullptr && !is_instead && command.each_row) stop("42809", "\"" + command.table + "\" is a view");
-  if (table == nullptr && !is_instead) stop("0A000", "a trigger FOR EACH STATEMENT on a view is not supported");
+  if (table == nullptr && (command.has_transitions() || command.events.back() == "TRUNCATE"))
+    stop("42809", "\"" + command.table + "\" is a view");
   if (table != nullptr) check_columns(command, *table);
   const bool temporary = table != nullptr && table->id >= temporary_ids;
-  if (!temporary && Partition::find(*schema, command.table))
-    stop("0A000", "a trigger on a partition is not supported", "put it on the partitioned table");
+  const auto partition = Partition::find(*schema, command.table);
+  if (temporary && (partition || PartitionKey::of(*table))) stop("0A000", "triggers are not supported for temporary partitions");
+  if (partition && command.each_row && command.has_transitions())
+    stop("0A000", "ROW triggers with transition tables are not supported on partitions");
+  const sql::TriggerMarks marks{.partition = partition ? partition->name : "",
+                                .view_timing = table == nullptr && !is_instead ? command.timing : ""};
   if (!temporary && command.function.starts_with(temporary_prefix))
     stop("0A000", "a temporary function can only serve the triggers of temporary tables");
   std::vector<std::string> out;
-  for (const std::string& event : command.events) out.push_back(command.create_text(event, temporary));
+  for (const std::string& event : command.events)
+    out.push_back(sql::placed_trigger(command.create_text(event, temporary), root_of(*schema, command.table), marks));
   return out;
 }
 
@@ -291,7 +308,10 @@ std::string RoutineDefiner::define_routine(const TriggerCommand& command, bool a
   if (!routine) routine = built_in_trigger(command);
   if (!routine) stop("42883", "function " + command.function + "() does not exist");
   if (routine->returns != "trigger") stop("42P17", "function " + command.function + " must return type trigger");
-  std::vector<std::string> statements = drops_of(*schema, command.name, command.table);
+  std::vector<std::string> statements = drops_of(*schema, command.name, command.table, SqlState::duplicate_object);
+  for (const Partition& below : command.each_row ? partitions_of(*schema, command.table) : std::vector<Partition>{})
+    for (const sql::Trigger* const own : triggers_on(*schema, below.name))
+      if (is_called(*own, command.name, below.name)) statements.push_back("DROP TRIGGER " + sql::quote_name(own->name));
   if (!statements.empty() && !command.replaces)
     stop("42710", fmt::format("trigger \"{}\" for relation \"{}\" already exists", command.name, command.table));
   const sql::Table* const table = schema->find_table(command.table);
@@ -326,7 +346,7 @@ std::string RoutineDefiner::define_routine(const DropTriggerCommand& command, bo
 std::string RoutineDefiner::define_routine(const RuleCommand& command, bool alone) {
   const auto schema = with_temporaries();
   const sql::Table* const table = schema->find_table(command.table);
-  const bool view = table == nullptr && schema->find_view(command.table) != nullptr;
+  const bool view = table != nullptr ? schema->temporary_views.contains(table->id) : schema->find_view(command.table) != nullptr;
   if (table == nullptr && !view) stop("42P01", is_missing("relation", command.table));
   if (view && !command.instead) stop("0A000", "a rule of a view has to say DO INSTEAD");
   const std::string name = sql::quote_name(stored_rule(command.name, command.table));

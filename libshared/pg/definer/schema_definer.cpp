@@ -35,10 +35,16 @@ std::vector<std::string> giving_statements(const sql::Schema& schema, const std:
 
 std::string SchemaDefiner::create_schema(const SchemaCommand& command, bool alone) {
   const std::string& name = command.names.front();
+  if (name.empty() && !state().environment.user.empty()) {  // AUTHORIZATION CURRENT_USER
+    SchemaCommand named = command;
+    named.names = {state().environment.user};
+    return create_schema(named, alone);
+  }
   const auto schema = this->schema();
   const bool is_public = name == "public";
-  const bool exists = is_public ? !schema->tables.empty() || schema->objects().size() > schema->extensions.size()
-                                : find_namespace(*schema, name) != nullptr;
+  const bool exists =
+      is_public ? !schema->tables.empty() || schema->objects().size() > schema->extensions.size() + schema->collations.size()
+                : find_namespace(*schema, name) != nullptr;
   if (exists || (is_public && command.conditional)) skip(command.conditional, "42P06", exists_already("schema", name));
   if (exists || is_public) return "CREATE SCHEMA";
   if (!sql::can_name_namespace(name) || name.starts_with("pg_"))
@@ -76,7 +82,8 @@ std::string SchemaDefiner::drop_schemas(const SchemaCommand& command, bool alone
     }
     DropCommand views{.kind = "VIEW", .names = {}}, tables{.kind = "TABLE", .names = {}, .cascades = true};
     for (const auto& [id, view] : schema->objects())
-      if (view.identity.schema == name && (command.cascades || view.kind() != sql::ObjectKind::extension))
+      if (view.identity.schema == name && view.name != sql::default_collation_name &&
+          (command.cascades || view.kind() != sql::ObjectKind::extension))
         (Partition::of(view) ? tables : views).names.push_back(view.name);
     for (const auto& [id, table] : schema->tables) {
       const auto sequence = sql::Sequence::of(table);

@@ -7,6 +7,7 @@
 #include "pg/catalog/constraints.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/define/row_types.hpp"
 #include "pg/definer/planned_change.hpp"
 #include "pg/depend/mentions.hpp"
 #include "pg/query/tree/sqlite_forms.hpp"
@@ -98,7 +99,7 @@ std::string TypeDefiner::define_type(const TypeCommand& command, bool alone) {
 void TypeDefiner::drop_types(const std::vector<std::string>& names, bool if_exists, bool cascades, bool alone) {
   const auto schema = this->schema();
   std::vector<depend::Change> changes;
-  std::vector<std::string> statements;
+  std::vector<std::string> statements, tables;
   for (const std::string& name : names) {
     if (made_type(*schema, name) && schema->find_table(name) != nullptr)
       stop("2BP01", fmt::format("cannot drop type {0} because table {0} requires it", name),
@@ -109,10 +110,15 @@ void TypeDefiner::drop_types(const std::vector<std::string>& names, bool if_exis
       continue;
     }
     if (const auto domain = Domain::of(*view)) check_columns_are_marked(*domain, *schema);
+    for (const std::string& table : define::tables_of_type(*with_temporaries(), view->name, cascades))
+      tables.push_back(fmt::format("DROP TABLE {} CASCADE", qualified_name(*schema, table)));
     changes.push_back(depend::Change::dropping(view->name, cascades));
     statements.push_back("DROP VIEW " + sql::quote_name(name));
   }
+  const bool own = is_own(alone);
+  perform_all(tables);
   if (!statements.empty()) PlannedChange{*this, changes}.run(statements, alone);
+  if (own) commit();
 }
 
 void TypeDefiner::change_labels(const TypeCommand& command) {

@@ -10,6 +10,7 @@
 #include "pg/define/refusals.hpp"
 #include "pg/translate/printing.hpp"
 #include "pg/translate/routine.hpp"
+#include "pg/type/collation.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/lexer.hpp"
 
@@ -74,7 +75,7 @@ class ChangePlanner {
       case Part::generated:
       case Part::index: return of_own_column ? Fate::keep : change.kind == Use::label ? Fate::rebuild : Fate::print;
       case Part::foreign_key: return Fate::keep;
-      case Part::partition_key: return Fate::refuse;
+      case Part::partition_key: return sql::same_name(change.object, one.owner) ? Fate::keep : Fate::refuse;
     }
     return Fate::refuse;
   }
@@ -94,8 +95,10 @@ class ChangePlanner {
     const bool of_routine = schema_.find_routine(change.object) != nullptr;
     const bool of_column = change.kind == Use::column, is_unbound = one.form == Dependent::Form::unbound;
     switch (one.kind) {
-      case Part::view: return is_unbound && of_column ? Fate::keep : usual;  // SQLite knows, and refuses
-      case Part::rule: return of_routine ? usual : Fate::keep;
+      case Part::view:
+        return is_unbound && of_column ? Fate::keep : usual;  // SQLite knows, and refuses
+      // Releases have let programs drop and create a table under a rule.
+      case Part::rule: return of_routine || (one.is_rule && !of_column && (strict_ || change.cascades)) ? usual : Fate::keep;
       // Releases have let programs drop and create a type or a table under a function.
       case Part::routine: return strict_ || change.cascades || of_routine ? usual : Fate::dangle;
       case Part::check:
@@ -243,6 +246,7 @@ class ChangePlanner {
     const sql::Table* const table = schema_.find_table(change.object);
     const sql::SchemaObject* const view = schema_.find_object(change.object);
     const sql::ObjectKind kind = view == nullptr ? sql::ObjectKind::view : view->kind();
+    if (kind == sql::ObjectKind::collation) return "collation " + collation_identity(schema_, order_of_collation(*view)).name;
     const char* const noun = table != nullptr                   ? (sql::Sequence::of(*table) ? "sequence" : "table")
                              : kind == sql::ObjectKind::routine ? "function"
                              : is_type_kind(kind)               ? "type"

@@ -18,12 +18,15 @@
 #include "pg/translate/expression_words.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/translate/view_source.hpp"
+#include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/identifier.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg::depend {
 
@@ -95,7 +98,7 @@ void add_aggregate_parts(const Routine& routine, const sql::Schema& schema, sql:
 }
 
 void add_column_types(const sql::Table& table, const sql::Schema& schema, std::vector<Dependent>& out) {
-  const PartitionKey key = PartitionKey::of(table).value_or(PartitionKey{});
+  const std::vector<std::string> key = partition_key_columns(table);
   for (const sql::Column& column : table.columns) {
     Dependent part{Part::column, table.name, table.name, column.name};
     auto made = made_type(schema, declared_type(column.type).oid);
@@ -103,15 +106,31 @@ void add_column_types(const sql::Table& table, const sql::Schema& schema, std::v
     if (made) part.text.references.push_back(object_at(made->name));
     if (const std::string& domain = descriptor_of(table).column(column.name).domain; !domain.empty())
       part.text.references.push_back(object_at(domain));
+    if (const auto* const collation = find_created_collation(schema, declared_type(column.type).collation))
+      part.text.references.push_back(object_at(collation->name));
     if (table.id >= temporary_ids) part.form = Dependent::Form::unbound;
     if (!part.text.references.empty()) out.push_back(part);
-    if (!is_named(key.columns, column.name)) continue;
+    if (!is_named(key, column.name)) continue;
     part.kind = Part::partition_key, part.text.references.clear();
     for (const Partition& partition : made ? partitions_of(schema, table.name) : std::vector<Partition>{})
-      for (const PartitionBound bound = partition.bound(); const auto* const values : {&bound.listed, &bound.from, &bound.to})
+      for (const PartitionBound bound = partition.values(); const auto* const values : {&bound.listed, &bound.from, &bound.to})
         for (const auto& value : *values) part.text.references.push_back({Use::label, made->name, value.text, value.text});
     out.push_back(std::move(part));
   }
+}
+
+/// These are no expressions of their index, so they have none of its numbers.
+void add_key_collations(const sql::Table& table, const sql::Schema& schema, std::vector<Dependent>& out) {
+  for (const sql::Index& index : table.indexes)
+    for (const sql::IndexWords::Column& key : descriptor_of(index).words.columns)
+      if (const auto* const collation = find_created_collation(schema, key.collation))
+        out.push_back({Part::index,
+                       table.name,
+                       table.name,
+                       index.name,
+                       SIZE_MAX,
+                       Dependent::Form::sql,
+                       {"", {object_at(collation->name)}}});
 }
 
 void add_foreign_keys(const sql::Table& table, const sql::Schema& schema, std::vector<Dependent>& out) {
@@ -152,7 +171,7 @@ std::vector<const Dependent*> Dependencies::dependents(const std::string& object
   for (const auto& [id, table] : stored_.tables)
     if (in_tables && candidates.include(table)) look_at(id);
   for (const auto& [id, table] : schema().tables)
-    if (in_tables && is_type && id >= temporary_ids && !table.sql.empty()) look_at(id);
+    if (in_tables && stored_.find_type(object) != nullptr && id >= temporary_ids && !table.sql.empty()) look_at(id);
   for (const auto& [id, view] : stored_.objects())
     if (is_type || candidates.include(view)) look_at(id);
   for (const auto& [id, trigger] : stored_.triggers)
@@ -193,6 +212,7 @@ std::vector<Dependent> Dependencies::read(const sql::Table& table) const {
   add_column_types(table, schema(), out);
   if (table.id >= temporary_ids) return out;
   add_foreign_keys(table, stored_, out);
+  add_key_collations(table, stored_, out);
   for (const TableExpression& expression : expressions_of(table)) out.push_back(read(expression, table));
   return out;
 }
@@ -284,20 +304,22 @@ std::vector<Dependent> Dependencies::read(const sql::Trigger& trigger) const {
 
 Dependent Dependencies::read_trigger(const sql::Trigger& trigger) const {
   const TriggerCommand command = trigger_command(trigger).value();
-  const sql::Table* const table = schema().find_table(trigger.table);
+  const std::string& partition = descriptor_of(trigger).marks.partition;
+  const std::string& relation = partition.empty() ? trigger.table : partition;
+  const sql::Table* const table = schema().find_table(relation);
   const auto write = [&](const Node& root, const queries::Context& context) {
     if (root["whenClause"] && table != nullptr)
       queries::bind_part(root["whenClause"], part_size_max, context,
                          {{bound_row(*table, "new", context), bound_row(*table, "old", context)}});
     return std::string{};
   };
-  Dependent out = bound({Part::trigger, trigger.name, trigger.table, command.name},
-                        present_definition(command, trigger.table, stored_), write);
+  Dependent out =
+      bound({Part::trigger, trigger.name, relation, command.name}, present_definition(command, relation, stored_), write);
   const TriggerLayout names = TriggerLayout::of(SourceText{out.text.source});
   std::vector<sql::Reference>& references = out.text.references;
-  references.push_back(object_at(trigger.table, {names.table.begin}));
+  references.push_back(object_at(relation, {names.table.begin}));
   references.push_back(object_at(command.function + "()", {names.function.begin}));
-  for (const PlacedName& one : names.columns) references.push_back({Use::column, trigger.table, one.name, one.name, {one.begin}});
+  for (const PlacedName& one : names.columns) references.push_back({Use::column, relation, one.name, one.name, {one.begin}});
   return out;
 }
 

@@ -16,6 +16,7 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg::depend {
 
@@ -64,7 +65,7 @@ class EarlierBinder {
   void bind_trigger(const sql::Trigger& trigger) {
     const auto command = trigger_command(trigger);
     if (!command || command->condition.empty()) return;
-    const std::string text = present_definition(*command, trigger.table, schema_);
+    const std::string text = present_definition(*command, descriptor_of(trigger).relation, schema_);
     const std::string bound = with_bound_calls(text, {Dependent::Kind::trigger, trigger.name, trigger.table, command->name});
     if (bound == text) return;
     if (const auto read = TriggerCommand::read(bound)) out_.bound.push_back({trigger.id, read->text_in_place_of(trigger)});

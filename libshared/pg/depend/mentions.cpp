@@ -161,7 +161,8 @@ Candidates::Candidates(const sql::Schema& schema, std::string_view object)
 template <class Definition>
 bool Candidates::is_mentioned_by(const Definition& definition) const {
   const auto& keys = descriptor_of(definition).uses.mentions.of({}, [&] { return MentionKeys{definition}.take(); });
-  return !keys || keys->contains(stored_key_) || keys->contains(own_key_);
+  // Columns and keys name a collation only by its order, so any definition may use one.
+  return !keys || own_key_.ends_with(sql::collation_suffix) || keys->contains(stored_key_) || keys->contains(own_key_);
 }
 
 bool Candidates::include(const sql::Table& table) const {

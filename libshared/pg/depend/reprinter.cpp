@@ -17,6 +17,7 @@
 #include "sql/schema_text/identities.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg::depend {
 
@@ -44,6 +45,9 @@ class Reprinter {
     sql::identify_objects(after_);
     each_step(&Reprinter::print);
     each_step(&Reprinter::translate);
+    for (const Change& change : plan_.changes)
+      if (change.verb == Change::Verb::rename && change.kind == Use::object && Partition::find(before_, change.object))
+        for (auto& [id, trigger] : after_.triggers) trigger.sql = with_renamed_partition(trigger, change.object, change.new_name);
     collect(before_.objects(), after_.objects());
     collect(before_.tables, after_.tables);
     collect(before_.triggers, after_.triggers);
@@ -253,6 +257,7 @@ class Reprinter {
     sql::Table& table = table_of(one);
     sql::Column& column = table.columns.at(table.position(id_of(table.find_column(one.name))));
     for (const sql::Reference& type : one.text.references) {
+      if (type.object.ends_with(sql::collation_suffix)) continue;  // the column has only its order
       const sql::ParsedStatement s = sql::parse_statement(table.sql);
       const size_t name = sql::column_definition(s, one.name).first;
       if (descriptor_of(table).column(one.name).domain == type.written) {

@@ -14,8 +14,9 @@ void add_index_expressions(const sql::Index& index, std::vector<TableExpression>
   const sql::IndexDescriptor& parts = descriptor_of(index);
   for (size_t i = 0; i < parts.offsets.size(); ++i) {
     const size_t size = (i < parts.columns.size() ? parts.columns[i] : parts.where).size();
-    if (i >= index.columns.size() || !index.columns[i].expression.empty())
-      out.push_back({Dependent::Kind::index, index.name, std::string_view{index.sql}.substr(parts.offsets[i], size), &index, i});
+    const auto text = sql::without_partition_condition(std::string_view{index.sql}.substr(parts.offsets[i], size));
+    if (!text.empty() && (i >= index.columns.size() || !index.columns[i].expression.empty()))
+      out.push_back({Dependent::Kind::index, index.name, text, &index, i});
   }
 }
 
@@ -35,8 +36,17 @@ std::vector<TableExpression> expressions_of(const sql::Table& table) {
     if (!column.default_value.empty()) out.push_back({Dependent::Kind::default_value, column.name, s.cut(column.default_value)});
   }
   const auto named = sql::named_constraints(table, {});
-  for (size_t i = 0; i < named.size(); ++i)
-    out.push_back({Dependent::Kind::check, named[i].name, s.cut(declared.checks[i].condition)});
+  for (size_t i = 0; i < named.size(); ++i) {
+    const auto& check = declared.checks[i];
+    const auto& own = check.partition;
+    if (const auto& key = own ? own->key : declared.partition_key; key && check.serves_partitions) {
+      for (const auto& part : key->parts)
+        if (part.column.empty()) out.push_back({Dependent::Kind::partition_key, named[i].name, s.cut(part.tokens)});
+    } else {
+      const sql::TokenSpan condition = own ? sql::TokenSpan{own->tokens.first + 1, own->tokens.last - 1} : check.condition;
+      out.push_back({Dependent::Kind::check, named[i].name, s.cut(condition)});
+    }
+  }
   for (const sql::Index& index : table.indexes) add_index_expressions(index, out);
   return out;
 }

@@ -7,8 +7,11 @@
 
 #include "base/assert.hpp"
 #include "base/cause.hpp"
+#include "pg/define/refusals.hpp"
 #include "pg/execute/modifying_ctes.hpp"
+#include "pg/execute/row_calls.hpp"
 #include "pg/execute/statement_traits.hpp"
+#include "pg/execute/unpopulated.hpp"
 #include "pg/parse/parameters.hpp"
 #include "sql/parse/rewriter.hpp"
 
@@ -82,7 +85,7 @@ Executor::Executor(const ExecutorUses& uses) : ExecutorUses{uses} {
 }
 
 Tag Executor::run_sql(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
-  if (statement.has_modifying_ctes()) return run_changing(statement, parameters, rows, alone);
+  if (statement.has_steps()) return run_steps(statement, parameters, rows, alone);
   const bool savepoints = is_savepoint(statement);
   if (savepoints && !transaction_.in_block()) return refuse("25P01", "savepoints are for transaction blocks");
   if (savepoints && !connection_->in_transaction())
@@ -124,33 +127,37 @@ Tag Executor::run_in_transaction(const Statement& statement, std::span<const sql
   return tag_of(*result);
 }
 
-Tag Executor::run_changing(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
-  const auto execute = [&](const std::string& sql, Receiver& to, sql::NextPart next) {
-    const size_t taken = sql::parameter_names(sql::parse_statement(sql)).size();
-    auto done =
-        execute_sql(*Statement::of_sql(sql), parameters.first(std::min(taken, parameters.size())), to, {.next_part = next});
-    if (!done) done.error().position.reset();
-    return done;
+Tag Executor::run_steps(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
+  using define::must;
+  const queries::Written& written = statement.written;
+  const RunStep run = [&](const Statement& step, std::span<const sql::Parameter> given, Receiver& to, sql::NextPart next) {
+    return define::unplaced(execute_sql(step, given, to, {.next_part = next, .view_paths = written.view_paths}));
   };
-  const auto once = [&]() -> Tag {
-    const auto run_part = [&](const std::string& sql, sql::NextPart next) -> SqlResult<ChangedRows> {
-      ReturnedRows returned;
-      const auto done = execute(sql, returned, next);
-      if (!done) return std::unexpected(done.error());
-      returned.kept.changes = done->changes;
-      return std::move(returned.kept);
-    };
+  const auto taken_by = [&](const std::string& sql) {
+    return parameters.first(std::min(sql::parameter_names(sql::parse_statement(sql)).size(), parameters.size()));
+  };
+  const auto run_part = [&](const std::string& sql, sql::NextPart next) -> SqlResult<ChangedRows> {
+    ReturnedRows returned;
+    const auto done = run(*Statement::of_sql(sql), taken_by(sql), returned, next);
+    if (!done) return std::unexpected(done.error());
+    returned.kept.changes = done->changes;
+    return std::move(returned.kept);
+  };
+  const auto once = [&] {
+    if (written.calls) return fmt::format("SELECT {}", run_row_calls(written, parameters, rows, run));
     const auto schema = connection_->is_running() ? schemas_.present() : schemas_.with_temporaries();
-    const auto rest = after_changes(statement.written, *schema, run_part);
-    const auto result = rest ? execute(*rest, rows, sql::NextPart::none) : std::unexpected(rest.error());
-    return result ? Tag{tag_of(*result)} : std::unexpected(result.error());
+    const std::string rest = statement.has_modifying_ctes() ? must(after_changes(written, *schema, run_part)) : written.sql;
+    if (written.merge)
+      return fmt::format("MERGE {}", merges_.run(written, rest, taken_by(rest), state_.settings.isolation(), run));
+    return tag_of(must(run(*Statement::of_sql(rest), taken_by(rest), rows, sql::NextPart::none)));
   };
-  // The session cannot repeat it by itself, because the text of its last part depends on the rows of the others.
-  return atomically(alone, once, &rows);
+  // The session cannot repeat it by itself, because later steps depend on the rows of earlier ones.
+  return atomically(alone && !connection_->is_running(), [&] { return define::caught(once); }, &rows);
 }
 
 SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement, std::span<const sql::Parameter> parameters,
                                                       Receiver& rows, sql::StatementOptions options) {
+  if (statement.written.view_paths) options.view_paths = statement.written.view_paths;
   if (const auto ordered = parameters.size() > 100 ? ParametersInOrder::of(statement.sql()) : std::nullopt;
       ordered && std::ranges::max(ordered->numbers) <= parameters.size()) {
     std::vector<sql::Parameter> values;
@@ -164,6 +171,8 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
   const bool locks = statement.locks() && (statement.written.view_locks.empty() || !state_.settings.parsed().read_only);
   if (ready && locks) ready = statement.may_lock(connection_.session());  // it may be a part of another
   if (ready && changes) ready = planner_.check_target(statement);
+  if (ready && state_.settings.parsed().strict && (changes || statement.kind == StatementKind::select))
+    ready = check_populated(statement.sql(), *connection_->present_schema());
   if (ready && !connection_->is_running()) ready = connection_.isolate();
   if (ready && changes && switches_.any()) ready = switches_.mind(statement.head.changed);
   if (!ready) return std::unexpected(ready.error());
@@ -197,6 +206,8 @@ SqlError Executor::told(const Statement& statement, SqlError error) {
   errors_.blame(statement.head.changed);
   error = statement.placed(std::move(error));
   reword(error, state_.timed_out);
+  if (error.error.cause == Cause::failed_check && sql::own_constraint_name(error.error.about().name) == sql::own_not_null)
+    error.sqlstate = "23502";
   if (statement.kind == StatementKind::create && error.error.cause == Cause::no_such_function &&
       error.error.about().name.starts_with("pg_"))
     return refuse("0A000", "a cast or an operator of this definition is not supported there: " + error.error.message,
@@ -207,11 +218,19 @@ SqlError Executor::told(const Statement& statement, SqlError error) {
 
 SqlResult<sql::StatementResult> Executor::execute_change(const std::string& sql, std::span<const sql::Parameter> parameters,
                                                          Receiver& rows, sql::StatementOptions options, bool may_upsert) {
-  const auto checked = planner_.with_checks(sql, may_upsert);
+  const auto checked = planner_.with_checks(sql, may_upsert, options.view_paths.get());
   if (!checked) return std::unexpected(checked.error());
   if (!*checked) return connection_->execute(sql, parameters, rows, options);
   WithoutLastColumn shown{rows};
-  auto done = connection_->execute(**checked, parameters, shown, options);
+  options.partition = (*checked)->partition;
+  options.view_paths = (*checked)->view_paths;
+  if ((*checked)->ignores_keys && !switches_.told().of_keys) {
+    const auto grants = schemas_.with_temporaries()->access;
+    const auto waived =
+        switches_.tell_session({.of_keys = true, .by = grants ? grants->owner_of(options.partition) : sql::everybody});
+    if (!waived) return std::unexpected(waived.error());
+  }
+  auto done = connection_->execute((*checked)->sql, parameters, shown, options);
   if (!done) done.error().position.reset();
   return done;
 }
@@ -231,6 +250,7 @@ SqlResult<void> Executor::execute_own(const std::string& sql, sql::StatementOpti
 Tag Executor::atomically(bool alone, const std::function<Tag()>& run, const Receiver* rows) {
   const bool own = alone && !transaction_.is_open();
   const Effects::Mark before = transaction_.effects().mark();
+  const uint64_t commits = transaction_.partial_commits();
   for (sql::RetryBudget budget;; budget.count_failure()) {
     if (auto begun = transaction_.begin_implicit(); !begun) return std::unexpected(begun.error());
     if (auto isolated = connection_.isolate(); !isolated) return std::unexpected(isolated.error());
@@ -238,8 +258,8 @@ Tag Executor::atomically(bool alone, const std::function<Tag()>& run, const Rece
     const auto ended = tag && own ? transaction_.end_implicit() : SqlResult<void>{};
     if (tag && ended) return tag;
     const SqlError error = tag ? ended.error() : tag.error();
-    const bool has_sent = rows != nullptr && rows->sent() > 0;
-    if (!own || error.sqlstate != "40001" || !budget.allows_retry() || has_sent) return std::unexpected(error);
+    const bool has_shown = (rows != nullptr && rows->sent() > 0) || transaction_.partial_commits() != commits;
+    if (!own || error.sqlstate != "40001" || !budget.allows_retry() || has_shown) return std::unexpected(error);
     transaction_.fail();
     if (!transaction_.effects().repeat_from(before)) return std::unexpected(error);
   }

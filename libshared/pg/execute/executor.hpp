@@ -6,6 +6,7 @@
 #include <string>
 
 #include "pg/execute/affected_rows.hpp"
+#include "pg/execute/merge.hpp"
 #include "pg/execute/planner.hpp"
 #include "pg/execute/receiver.hpp"
 #include "pg/session/error_reports.hpp"
@@ -44,12 +45,13 @@ class Executor : private ExecutorUses {
   Tag atomically(bool alone, const std::function<Tag()>& run, const Receiver* rows = nullptr);
 
  private:
-  Tag run_changing(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone);
+  Tag run_steps(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone);
   Tag run_alone(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows);
   Tag run_in_transaction(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows);
   SqlError told(const Statement& statement, SqlError error);
 
   AffectedRows affected_;
+  MergeRunner merges_;
 };
 
 }  // namespace ddb::pg

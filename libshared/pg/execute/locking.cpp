@@ -74,7 +74,7 @@ const sql::Table& stored_table_of(const sql::Schema& schema, const std::string& 
   const sql::Table* const table = schema.find_table(name);
   if (table == nullptr) stop("42P01", "relation \"" + name + "\" does not exist");
   const auto partition = table->id < temporary_ids ? Partition::find(schema, name) : std::nullopt;
-  return partition ? *schema.find_table(partition->parent) : *table;
+  return partition ? *schema.find_table(partition->root) : *table;
 }
 
 size_t locked_max(const LockingQuery& query) { return query.keys.size() == 1 ? locked_rows_max : locked_long_keys_max; }
@@ -133,15 +133,29 @@ Tag Locking::lock_tables(const LockCommand& command, bool alone) {
   }
   if (alone && !transaction_.is_open()) return "LOCK TABLE";  // it would end at once
   must(transaction_.begin_implicit());
-  const auto answer = must(state_.locks.lock_tables(wanted, command.waits ? state_.settings.lock_timeout() : Duration{}));
+  const std::optional<Duration> patience = command.waits ? state_.settings.lock_timeout() : Duration{};
+  const auto busy = [&](size_t at) {
+    return refuse("55P03", command.waits ? "canceling statement due to lock timeout"
+                                         : "could not obtain lock on relation \"" + names[at] + "\"");
+  };
+  const auto answer = must(state_.locks.lock_tables(wanted, patience));
   switch (answer.outcome) {
     case TableLocks::Outcome::taken: break;
-    case TableLocks::Outcome::busy:
-      return refuse("55P03", command.waits ? "canceling statement due to lock timeout"
-                                           : "could not obtain lock on relation \"" + names[answer.at] + "\"");
+    case TableLocks::Outcome::busy: return busy(answer.at);
     case TableLocks::Outcome::deadlock:
       return refuse("40P01", "deadlock detected", "Others wait for what this transaction has locked: run it again.");
     case TableLocks::Outcome::interrupted: stop_waiting(interruption().error(), state_.timed_out);
+  }
+  // Writers take no lock of their table, so they are found, and kept out, as for TRUNCATE.
+  if (exclude(command.mode, LockMode::row_exclusive) && state_.surroundings.gateways != nullptr) {
+    std::set<uint64_t> tables;
+    for (const TableLock& lock : wanted)
+      if (const auto table = schema->tables.find(lock.table); table != schema->tables.end())
+        tables.insert(stored_table_of(*schema, table->second.name).id);
+    const auto writers = tables.empty() ? nullptr : must(connection_->open_writers(tables));
+    const auto waited = writers ? state_.locks.wait_out(writers, patience) : Result<void>{};
+    if (!waited && waited.error().code == Code::busy) return busy(0);
+    if (!waited) stop_waiting(waited.error(), state_.timed_out);
   }
   connection_->lock_all_reads();
   return "LOCK TABLE";

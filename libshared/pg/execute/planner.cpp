@@ -4,7 +4,6 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/checked_change.hpp"
-#include "pg/define/partition_table.hpp"
 #include "pg/execute/modifying_ctes.hpp"
 #include "pg/execute/read_statement.hpp"
 #include "pg/execute/setting_commands.hpp"
@@ -84,7 +83,7 @@ SqlResult<std::shared_ptr<Statement>> Planner::read(Reading reading) {
   };
   sql::StatedIdentities stated;
   reading.identities = &stated;
-  auto made = read_statement(reading, schemas_.has_partitions());
+  auto made = read_statement(reading);
   if (made && !stated.empty()) (*made)->identities = std::move(stated);
   if (broken) return std::unexpected(*std::move(broken));
   if (!made && transaction_.has_failed() && made.error().sqlstate != "42601") return aborted();
@@ -112,7 +111,7 @@ SqlResult<std::shared_ptr<Statement>> Planner::inner_query(const std::string& qu
   if (!made) return made;
   if ((*made)->written.minds_locks)
     return refuse("0A000", "SKIP LOCKED and NOWAIT are not supported here", "send the statement by itself");
-  if (!(*made)->is_sql() || (*made)->kind != sql::StatementKind::select) return refuse("42601", "a SELECT is expected here");
+  if (!(*made)->is_sql()) return refuse("42601", "a SELECT is expected here");
   if (auto runs = may_run(**made); !runs) return std::unexpected(runs.error());
   return made;
 }
@@ -137,7 +136,7 @@ SqlResult<void> Planner::describe(Statement& statement) {
   std::string sql = statement.sql();
   if (statement.has_modifying_ctes()) {
     const auto describe_part = [&](const std::string& part, sql::NextPart) -> SqlResult<ChangedRows> {
-      auto described = describe_sql(part);
+      auto described = describe_sql(part, statement.written.view_paths.get());
       if (!described) return std::unexpected(described.error());
       ChangedRows none;
       for (const auto& column : described->columns) none.columns.push_back(column.name);
@@ -148,10 +147,10 @@ SqlResult<void> Planner::describe(Statement& statement) {
     sql = *std::move(rest);
   }
   if (auto ordered = ParametersInOrder::of(sql)) sql = std::move(ordered->sql);
-  auto description = describe_sql(sql);
+  auto description = describe_sql(sql, statement.written.view_paths.get());
   if (!description) return std::unexpected(statement.placed(description.error()));
   statement.columns = std::move(description->columns);
-  if (is_silent_call(statement)) statement.columns->clear();
+  if (is_silent_call(statement) || statement.written.merge) statement.columns->clear();
   statement.described.reset();
   if (statement.written.shows_plan) statement.columns = std::vector{sql::ColumnInfo{"QUERY PLAN", "text"}};
   // Parts of WITH that change rows were left out, with their parameters, or these have other numbers.
@@ -196,6 +195,7 @@ SqlResult<std::shared_ptr<Statement>> Planner::planned(std::string_view text, st
   Statement& statement = **made;
   statement.origin = {.schema = present, .path = {}, .types = types, .role = state_.environment.role};
   if (!statement.is_sql() || schemas_.search_path(*present)) statement.origin.path = state_.settings.get("search_path");
+  statement.origin.styles = state_.settings.zone().styles();
   statement.parameter_types = std::move(types);
   if (auto runs = may_run(statement); !runs) return std::unexpected(runs.error());
   if (auto described = describe(statement); !described) return std::unexpected(described.error());
@@ -211,7 +211,7 @@ SqlResult<std::shared_ptr<Statement>> Planner::statement_to_run(const std::strin
   if (transaction_.has_failed() || std::holds_alternative<BeginCommand>(kept->command) ||
       std::holds_alternative<EndCommand>(kept->command))
     return kept;
-  if (origin.schema.lock() == schema_of_names() &&
+  if (origin.schema.lock() == schema_of_names() && origin.styles == state_.settings.zone().styles() &&
       (!origin.path || (origin.role == state_.environment.role && origin.path == state_.settings.get("search_path"))))
     return kept;
   auto again = planned(kept->text, origin.types);
@@ -257,15 +257,17 @@ SqlResult<void> Planner::check_target(const Statement& change) const {
   return refuse("42809", "cannot change materialized view \"" + table + "\"", "REFRESH MATERIALIZED VIEW does");
 }
 
-SqlResult<std::optional<std::string>> Planner::with_checks(const std::string& sql, bool may_upsert) {
+SqlResult<std::optional<CheckedChange>> Planner::with_checks(const std::string& sql, bool may_upsert,
+                                                             const sql::ViewPaths* paths) {
   const auto schema = schemas_.with_temporaries();
-  return schemas_.has_partitions() || may_upsert ? checked_change(sql, *schema) : std::nullopt;
+  return schemas_.has_partitions() || may_upsert ? checked_change(sql, *schema, paths) : std::nullopt;
 }
 
-SqlResult<sql::Session::Description> Planner::describe_sql(const std::string& sql) {
-  const auto checked = schemas_.has_partitions() ? with_checks(sql, false) : std::nullopt;
+SqlResult<sql::Session::Description> Planner::describe_sql(const std::string& sql, const sql::ViewPaths* paths) {
+  const auto checked = schemas_.has_partitions() ? with_checks(sql, false, paths) : std::nullopt;
   if (!checked) return std::unexpected(checked.error());
-  auto described = connection_->describe(checked->value_or(sql));
+  auto described =
+      connection_->describe_through(*checked ? (*checked)->sql : sql, *checked ? (*checked)->view_paths.get() : paths);
   if (*checked && described) described->columns.pop_back();
   if (*checked && !described) described.error().position.reset();
   return described;

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "pg/define/checked_change.hpp"
 #include "pg/execute/prepared_statements.hpp"
 #include "pg/session/transaction.hpp"
 #include "pg/translate/reading.hpp"
@@ -50,13 +51,13 @@ class Planner {
   /// As of the last add_functions_for(). 42809: the statement changes a materialized view.
   SqlResult<void> check_target(const Statement& change) const;
   /// A change with the checks of define/checked_change.hpp; nullopt: it needs none.
-  SqlResult<std::optional<std::string>> with_checks(const std::string& sql, bool may_upsert);
+  SqlResult<std::optional<CheckedChange>> with_checks(const std::string& sql, bool may_upsert, const sql::ViewPaths* paths);
 
  private:
   std::shared_ptr<const sql::Schema> schema_of_names();
   SqlResult<std::shared_ptr<Statement>> read_explained_execute(std::string_view text, size_t at);
   SqlResult<std::shared_ptr<Statement>> planned(std::string_view text, std::vector<uint32_t> types);
-  SqlResult<sql::Session::Description> describe_sql(const std::string& sql);
+  SqlResult<sql::Session::Description> describe_sql(const std::string& sql, const sql::ViewPaths* paths = nullptr);
 
   const SessionState& state_;
   SqlConnection& connection_;

@@ -17,14 +17,17 @@ SqlResult<std::shared_ptr<Statement>*> PreparedStatements::find(const std::strin
 Statement& PreparedStatements::meant(Statement& statement) {
   if (statement.shown) return *statement.shown;
   const auto* execute = std::get_if<ExecuteCommand>(&statement.command);
-  const auto found = execute == nullptr ? statements_.end() : statements_.find(execute->name);
+  const auto found = execute == nullptr || !execute->head.empty() ? statements_.end() : statements_.find(execute->name);
   return found == statements_.end() ? statement : *found->second;
 }
 
 std::vector<Prepared> PreparedStatements::list() const {
   std::vector<Prepared> out;
-  for (const auto& [name, statement] : statements_)
-    if (!name.empty()) out.push_back({.name = name, .statement = statement->text, .parameter_types = statement->parameter_types});
+  for (const auto& [name, statement] : statements_) {
+    if (name.empty()) continue;
+    out.push_back({.name = name, .statement = statement->text, .parameter_types = statement->parameter_types});
+    if (sources_.contains(name)) out.back().statement = sources_.at(name), out.back().by_sql = true;
+  }
   return out;
 }
 
@@ -42,6 +45,7 @@ void PreparedStatements::erase(const std::string& name) {
   const auto found = statements_.find(name);
   if (found == statements_.end()) return;
   bytes_ -= found->second->text.size();
+  sources_.erase(name);
   statements_.erase(found);
 }
 

@@ -27,11 +27,14 @@ class PreparedStatements {
 
   /// Replaces one of the same name. 53000: there are too many.
   SqlResult<void> keep(const std::string& name, std::shared_ptr<Statement> statement);
+  /// The statement was made by this PREPARE.
+  void note_source(const std::string& name, const std::string& text) { sources_[name] = text; }
   void erase(const std::string& name);
-  void clear() { statements_.clear(), bytes_ = 0; }
+  void clear() { statements_.clear(), sources_.clear(), bytes_ = 0; }
 
  private:
   std::map<std::string, std::shared_ptr<Statement>> statements_;
+  std::map<std::string, std::string> sources_;
   size_t bytes_ = 0;
 };
 

@@ -2,7 +2,6 @@
 
 #include "pg/define/exact_names.hpp"
 #include "pg/define/long_names.hpp"
-#include "pg/define/partition_table.hpp"
 #include "pg/define/read_command.hpp"
 #include "pg/define/read_definition.hpp"
 #include "pg/parse/folding.hpp"
@@ -42,7 +41,7 @@ SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, Sq
   return Statement::of(reading.text, *std::move(written));
 }
 
-SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading, bool has_partitions) try {
+SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading) try {
   if (auto checked = check_utf8(reading.text); !checked) return std::unexpected(checked.error());
   auto tree = Tree::of(reading.text);
   // libpg_query refuses a comment within NOT IN, WITH TIME ZONE and other pairs of words for which it looks ahead.
@@ -52,10 +51,8 @@ SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading, boo
   if (const auto text = *plain || !tree ? *plain : with_known_lengths(tree->root(), reading)) {
     Reading again = reading;
     again.text = *text;
-    return read_statement(again, has_partitions);
+    return read_statement(again);
   }
-  if (auto whole = tree && has_partitions ? reads_all_partitions(tree->root(), reading) : SqlResult<void>{}; !whole)
-    return std::unexpected(whole.error());
   if (auto exact = tree ? check_exact_names(tree->root(), reading) : SqlResult<void>{}; !exact)
     return std::unexpected(exact.error());
   if (is_query(reading.text) && !(tree && into_clause(tree->root()))) return query_statement(reading, std::move(tree));
@@ -64,7 +61,6 @@ SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading, boo
   if (!tree)
     for (const auto reader : {respelled_command, definition_in_dialect})
       if (auto read = reader(reading, tree.error()); !read || *read) return read;
-  if (tree && tree->root().is("MergeStmt")) return refuse("0A000", "MERGE is not supported", "write INSERT ... ON CONFLICT");
   auto sql = in_sqlite(with_temporary_names(reading.text, reading));  // PRAGMA and its like
   if (!sql) return std::unexpected(sql.error());
   return Statement::of(reading.text, {.sql = *std::move(sql), .by_tree = false});

@@ -9,8 +9,7 @@
 namespace ddb::pg {
 
 /// 22021: the text is no UTF-8. Errors of the readers, with their place in the text.
-/// `has_partitions`: the schema has a partitioned table, for which ONLY is refused.
-SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading, bool has_partitions = false);
+SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading);
 /// Of a text that is_query(). `tree`: what Tree::of() has made of it.
 SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, SqlResult<Tree> tree);
 

@@ -11,7 +11,7 @@ namespace ddb::pg {
 /// True if it runs as one query or change of the SQL session.
 inline bool is_one_step(const Statement& statement) {
   return statement.is_sql() && (statement.kind == sql::StatementKind::select || changes_rows(statement)) &&
-         !statement.has_modifying_ctes() && statement.written.locking.empty() && !statement.written.minds_locks;
+         !statement.has_steps() && statement.written.locking.empty() && !statement.written.minds_locks;
 }
 
 inline sql::Upcoming upcoming(const Statement& statement, std::span<const sql::Parameter> parameters) {

@@ -253,10 +253,12 @@ struct Function {
 
 /// By the file that has them.
 using FunctionList = std::initializer_list<Function>;
-extern const FunctionList text_functions, pattern_functions, array_functions, made_json_functions, json_path_functions,
-    json_operator_functions, format_functions, byte_functions, crypto_functions, time_functions, numeric_functions,
-    real_functions, answer_functions, client_functions, range_functions, composite_functions, search_functions, catalog_functions,
-    query_functions, hstore_functions, ltree_functions, geometry_functions;
+extern const FunctionList privilege_functions, text_functions, pattern_functions, array_functions, made_json_functions,
+    json_path_functions, json_record_functions, lexeme_functions, json_operator_functions, information_functions,
+    format_functions, byte_functions, crypto_functions, time_functions, numeric_functions, real_functions, answer_functions,
+    client_functions, range_functions, composite_functions, search_functions, catalog_functions, query_functions,
+    address_functions, word_functions, zoned_time_functions, hstore_functions, ltree_functions, collation_functions,
+    geometry_functions;
 
 /// All of them, once for each number of arguments. Made once; any thread.
 std::span<const Function> scalar_functions();

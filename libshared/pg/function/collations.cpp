@@ -1,12 +1,13 @@
-// The orders of values that are stored as texts, as collations of SQLite.
+// The orders of values that are stored as texts, as collations of SQLite, and the case of letters in a language.
 #include <algorithm>
 #include <memory>
 
 #include "pg/function/call.hpp"
 #include "pg/function/memoized_order.hpp"
-#include "pg/type/collation.hpp"
 #include "pg/type/enumeration.hpp"
+#include "pg/type/language_order.hpp"
 #include "pg/type/type_order.hpp"
+#include "sql/row/collation_versions.hpp"
 
 namespace ddb::pg {
 
@@ -60,19 +61,6 @@ class SchemaOrder {
   MemoizedOrder order_;
 };
 
-/// Compares arrays of texts by the order of a language. Its name is that of the language's, and "[]".
-struct LanguageArrayOrder {
-  std::unique_ptr<LanguageOrder> elements;
-
-  std::strong_ordering compare(std::string_view a, std::string_view b) const {
-    const Array left = leaves_of(a), right = leaves_of(b);
-    const auto order = std::lexicographical_compare_three_way(
-        left.begin(), left.end(), right.begin(), right.end(),
-        [&](const auto& x, const auto& y) { return x && y ? elements->compare(*x, *y) : y.has_value() <=> x.has_value(); });
-    return order != 0 ? order : a <=> b;
-  }
-};
-
 template <class Order>
 void add_owned_order(sqlite3* db, const char* name, std::unique_ptr<Order> order) {
   const auto forget = [](void* one) { delete static_cast<Order*>(one); };
@@ -85,14 +73,33 @@ void add_type_order(sqlite3* db, const char* name) {
 }
 
 /// What SQLite has come upon and does not know yet.
-void add_needed_order(void* environment, sqlite3* db, int, const char* name) {
+void add_needed_order(void* environment, sqlite3* db, int, const char* name) try {
   auto* const session = static_cast<Environment*>(environment);
   const bool may_have_labels = std::string_view{name}.starts_with("pg_record") || std::string_view{name}.starts_with("pg_enum_");
   if (may_have_labels && session != nullptr) add_owned_order(db, name, std::make_unique<SchemaOrder>(name, *session));
   else add_named_order(db, name);
+} catch (const sql::MissingLibrary&) {
+  return;  // as in add_named_order()
+}
+
+/// pg_case(text, 'lower' or 'upper' or 'initcap', order)
+std::string mapped_case(const Call& call) {
+  const std::string function = call.text(1), order = call.text(2);
+  const LetterCase wanted = function == "lower"   ? LetterCase::lower
+                            : function == "upper" ? LetterCase::upper
+                                                  : LetterCase::capitals;
+  return in_case(call.text(0), wanted, sql::LanguageName::parse(order).value_or(sql::LanguageName{}));
+}
+
+/// "C" and "POSIX" have none.
+std::optional<std::string> collation_version(int64_t oid) {
+  return oid == 950 || oid == 951 ? std::nullopt : std::optional{sql::running_collation_version()};
 }
 
 }  // namespace
+
+const FunctionList collation_functions{Function{"pg_case", 3, strict<mapped_case>},
+                                       Function{"pg_collation_version", strict<collation_version>}.needing(Needs::moment)};
 
 void add_orders(sqlite3* db) {
   for (const char* const name : TypeOrder::simple_names()) add_type_order(db, name);
@@ -107,13 +114,9 @@ Equality equality_of(std::string_view order) {
 }
 
 void add_named_order(sqlite3* db, const char* name) try {
-  if (std::string_view{name}.starts_with("pg_record")) return add_type_order(db, name);
-  std::string_view language = name;
-  const bool of_arrays = language.ends_with("[]");
-  language.remove_suffix(of_arrays ? 2 : 0);
-  auto order = language_collation(language).empty() ? nullptr : LanguageOrder::open(language_collation(language));
-  if (order && of_arrays) add_owned_order(db, name, std::make_unique<LanguageArrayOrder>(LanguageArrayOrder{std::move(order)}));
-  else add_owned_order(db, name, std::move(order));
+  const std::string order = sql::to_lower(name);
+  if (order.starts_with("pg_record") || (order.ends_with("[]") && sql::involves_language(order))) add_type_order(db, name);
+  else add_owned_order(db, name, LanguageOrder::open(order));
 } catch (const sql::MissingLibrary&) {
   return;  // SQLite says that there is no such collation
 }

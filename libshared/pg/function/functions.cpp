@@ -12,9 +12,11 @@
 #include "pg/catalog/domain_columns.hpp"
 #include "pg/catalog/environment.hpp"
 #include "pg/define/materialized.hpp"
+#include "pg/define/shown_routine.hpp"
 #include "pg/function/aggregate.hpp"
 #include "pg/function/kernels.hpp"
 #include "pg/parse/layout.hpp"
+#include "pg/query/tree/missing_names.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/table_functions.hpp"
 #include "pg/query/tree/type_rules.hpp"
@@ -28,7 +30,9 @@
 #include "pg/type/interval.hpp"
 #include "pg/type/name_resolver.hpp"
 #include "pg/type/namespaces.hpp"
+#include "pg/type/numbers.hpp"
 #include "pg/type/scan.hpp"
+#include "pg/type/styled_text.hpp"
 #include "pg/type/system_relations.hpp"
 #include "pg/type/values.hpp"
 #include "sql/condition/volatile_calls.hpp"
@@ -70,14 +74,6 @@ std::string current_schemas(const Call& call, bool implicit) {
   if (implicit) path.insert(path.begin(), "pg_catalog");
   return fmt::format("{{{}}}", fmt::join(path, ","));
 }
-/// As PostgreSQL: in the unit that leaves less than 10240 of it, rounded.
-std::string size_words(int64_t size) {
-  static constexpr const char* units[] = {" bytes", " kB", " MB", " GB", " TB", " PB"};
-  size_t unit = 0;
-  for (; unit < 5 && std::abs(size) >= (unit == 0 ? 10'240 : 20'479); ++unit)
-    size = unit == 0 ? size >> 9 : size >> 10;  // half of it counts
-  return std::to_string(unit == 0 ? size : (size + (size < 0 ? -1 : 1)) / 2) + units[unit];
-}
 void notify(const Call& call) {
   call.environment().note_effect();
   call.give(call.environment().notify(call.text(0), call.text(1)));
@@ -95,8 +91,10 @@ void current_setting(const Call& call) {
 }
 void set_config(const Call& call) {
   call.environment().note_effect();
-  const auto set = call.environment().settings->set(call.text(0), call.text(1), call.integer(2) != 0);
-  set ? call.give(call.text(1)) : call.fail(set.error());
+  Settings& settings = *call.environment().settings;
+  const std::string name = call.text(0), value = call.null(1) ? settings.initial(name).value_or("") : call.text(1);
+  const auto set = settings.set(name, value, call.integer(2) != 0);
+  set ? call.give(name.contains('.') ? value : settings.get(name)) : call.fail(set.error());
 }
 
 /// A cast that takes text as a parameter of that type does; other values stay.
@@ -109,6 +107,8 @@ void cast_to(const Call& call) {
   type == oid::boolean&& call.type(0) == SQLITE_INTEGER ? call.give(call.integer(0) != 0) : cast(call, type);
 }
 SqlResult<codec::Value> to_named_type(std::string_view text, std::string_view name) {
+  if (name == "name") return name_of_text(text);
+  if (name == "_name") return with_each_leaf(text, name_of_text);
   const auto type = std::ranges::find(types(), name, &Type::name);
   return take_value(text, type == types().end() ? oid::text : type->oid, Format::text);
 }
@@ -202,8 +202,17 @@ bool is_in_path(const Call& call, const sql::Schema& schema, std::string_view st
 }
 void give_definition(const Call& call, const std::string& text) { call.give(shown_to(text, *call.schema(), search_path(call))); }
 
+/// Types that tools name, and that no column has.
+constexpr std::pair<std::string_view, uint32_t> unlisted_types[]{
+    {"regproc", 24},      {"unknown", 705}, {"regclass", 2205}, {"cstring", 2275},  {"anyarray", 2277},
+    {"anyelement", 2283}, {"void", 2278},   {"trigger", 2279},  {"internal", 2281}, {"event_trigger", 3838}};
+
 /// Of a type, which may be one that CREATE TYPE has made.
 std::string shown_type_words(const Call& call, uint32_t type, int32_t modifier) {
+  for (const auto& [name, number] : unlisted_types)
+    if (number == type) return std::string{name};
+  for (const SystemRelation& one : system_relations())
+    if (row_type_number(one) == type) return std::string{one.name};
   const auto schema = call.schema();
   const auto made = made_type(*schema, type);
   const std::string stored = made ? made->name : domain_name(*schema, type);
@@ -221,15 +230,38 @@ int64_t number_of_type(const sql::Schema& schema, std::string_view written) {
   const auto [space, own, rest] = WrittenName::of(written);
   const std::string name = (space.empty() || space == "pg_catalog" ? own : sql::stored_name_of(schema, {space, own})) + rest;
   const std::string one = name.substr(0, name.find('['));
-  const auto made = made_type(schema, one);
+  const bool is_view = schema.find_view(one) != nullptr && type_of_cast(one) == oid::unknown;
+  const auto made = is_view ? made_type(schema, type_of_composite(one)) : made_type(schema, one);
   if (const auto* const domain = made ? nullptr : schema.find_type(one))
     return oid_of(domain->id) + (one == name ? 0 : domain_array_oids);
   const std::string bare = one.substr(0, one.find('('));
   const auto is_it = [&](const Type& known) { return bare == known.name || bare == known.words; };
   const auto known = std::ranges::find_if(types(), is_it);
   const bool bits = known != types().end() && is_bits(known->oid);  // which a declaration calls otherwise
-  const uint32_t type = made ? made->type : bits ? known->oid : declared_type(one == "integer" ? "int4" : as_declared(one)).oid;
+  const uint32_t type = made   ? made->type
+                        : bits ? known->oid
+                               : declared_type(one == "integer" ? "int4"
+                                               : one == "real"  ? "float4"
+                                                                : as_declared(one))
+                                     .oid;
   return name.contains('[') ? array_type_of(type).oid : type;
+}
+/// nullopt: the search path has no type of this name.
+SqlResult<std::optional<int64_t>> find_type_number(const Call& call, std::string_view written) {
+  const auto schema = call.schema();
+  const auto [space, own, rest] = WrittenName::of(written);
+  const std::string words = own + rest.substr(0, rest.find('['));
+  const bool is_own = space.empty() || space == "pg_catalog";
+  if (is_own && (is_type(own) || type_of_cast(words) != oid::unknown || own == "bit" || own == "varbit"))
+    return number_of_type(*schema, written);
+  for (const std::string& where : space.empty() ? search_path(call) : std::vector{space})
+    if (const std::string stored = sql::stored_name_of(*schema, {where, own});
+        made_type(*schema, stored) || schema->find_type(stored) != nullptr)
+      return number_of_type(*schema, fmt::format("{}.{}{}", sql::quote_name(where), sql::quote_name(own), rest));
+  if (const auto number = is_own && rest.empty() ? look_up(unlisted_types, own) : std::nullopt) return *number;
+  if (const auto* const system = is_own && rest.empty() ? find_system_relation(own) : nullptr) return row_type_number(*system);
+  if (is_own && queries::is_missing_type(own)) return refuse("0A000", fmt::format("the number of type {} is not supported", own));
+  return std::nullopt;
 }
 /// {int,text} as {23,25}
 std::string numbers_of_types(const sql::Schema& schema, std::string_view names) {
@@ -254,15 +286,14 @@ std::vector<std::string> names_of_array_casts() {
   return out;
 }
 void owner_name(const Call& call) { call.give(role_name(call.environment(), call.integer(0))); }
-std::string_view encoding() { return "UTF8"; }
 
 /// Where the last argument is true, without parentheses around the whole.
 void expression(const Call& call, const std::string& text) {
   const sql::ParsedStatement s = sql::parse_statement(text);
   const bool is_interval = text.starts_with('\'') && text.ends_with("'::interval");
   const auto length = is_interval ? interval_of(text.substr(1, text.rfind('\'') - 1)) : std::nullopt;
-  if (length && call.environment().settings->get("IntervalStyle") == "iso_8601")
-    return call.give("'" + iso_interval_text(*length) + "'::interval");
+  if (length && is_styled(oid::interval, call.zone().styles()))
+    return call.give("'" + styled_text(interval_text(*length), oid::interval, call.zone()) + "'::interval");
   const bool closed = call.integer(2) != 0 && s.symbol(0, "(") && sql::skip_parentheses(s, 0, s.tokens.size()) == s.tokens.size();
   give_definition(call, closed ? text.substr(1, text.size() - 2) : text);
 }
@@ -391,6 +422,7 @@ void regnamespace(const Call& call) {
   if (call.type(0) != SQLITE_INTEGER) return call.give(namespace_number(*schema, call.text(0)));
   for (const auto& [name, oid] : namespaces_of(*schema))
     if (oid == call.integer(0)) return call.give(name);
+  call.give(call.integer(0) == 0 ? "-" : call.text(0));
 }
 /// a integer, m public.mood
 std::string shown_arguments(const Call& call, const std::string& list) {
@@ -406,21 +438,23 @@ void routine_identity(const Call& call) {
   if (const auto routine = find_routine(*call.schema(), call.integer(0)))
     call.give(shown_arguments(call, shown_columns(routine->arguments)));
 }
+std::string shown_result(const Call& call, const Routine& routine) {
+  return !routine.table ? (routine.rows ? "SETOF " : "") + shown_arguments(call, shown_columns({{"", routine.returns}}))
+                        : "TABLE(" + shown_arguments(call, shown_columns(routine.columns)) + ")";
+}
 void routine_result(const Call& call) {
   const auto routine = find_routine(*call.schema(), call.integer(0));
-  if (!routine || routine->procedure) return;
-  call.give(!routine->table ? (routine->rows ? "SETOF " : "") + shown_arguments(call, shown_columns({{"", routine->returns}}))
-                            : "TABLE(" + shown_arguments(call, shown_columns(routine->columns)) + ")");
+  if (routine && !routine->procedure) call.give(shown_result(call, *routine));
 }
 void routine_definition(const Call& call) {
-  const auto routine = find_routine(*call.schema(), call.integer(0));
-  if (!routine) return;
-  std::string text = routine->definition;
-  const size_t word = CommandLayout::of(SourceText{text}).kind_offset, name = token_behind(text, word);
   const auto schema = call.schema();
-  if (const Place place = place_of(*schema, routine->stored_name()); place.name != routine->name)
-    text.replace(name, DefinitionSource{text, *schema, std::nullopt}.behind_name(name) - name, shown_place(place, true));
-  call.give("CREATE OR REPLACE " + text.substr(word));
+  const auto routine = find_routine(*schema, call.integer(0));
+  if (!routine) return;
+  if (routine->aggregate) return call.give(routine->definition);
+  call.give(fmt::format("CREATE OR REPLACE {} {}({})\n{}{}", routine->kind(),
+                        shown_place(place_of(*schema, routine->stored_name()), true), shown_arguments(call, routine->shown),
+                        routine->procedure ? "" : " RETURNS " + shown_result(call, *routine) + "\n",
+                        shown_implementation(*routine)));
 }
 void trigger_definition(const Call& call) {
   const std::string text =
@@ -461,10 +495,18 @@ void comment(const Call& call) {
     call.give(index->comment);
 }
 std::string words_of_type(const Call& call, uint32_t type) {
-  return call.type(0) == SQLITE_INTEGER ? shown_type_words(call, type, -1) : call.text(0);
+  if (call.type(0) != SQLITE_INTEGER) return call.text(0);
+  const std::string words = shown_type_words(call, type, -1);  // "text" for a number that names no type
+  return type == 0 ? "-" : words == "text" && type != oid::text ? call.text(0) : words;
 }
 void regtype(const Call& call, const std::string& text) {
   if (call.type(0) == SQLITE_INTEGER) return call_body(words_of_type, call);
+  if (const auto number = number_in<uint32_t>(text)) return call.give(*number);
+  const auto found = find_type_number(call, text);
+  if (found && *found) return call.give(**found);
+  // What names no type has SQLite's affinity NUMERIC.
+  if (found && !text.starts_with('{') && number_of_type(*call.schema(), text) == oid::numeric)
+    return call.fail(SqlState::undefined_object, "type \"" + text + "\" does not exist");
   text.starts_with('{') ? call.give(numbers_of_types(*call.schema(), text)) : call.give(number_of_type(*call.schema(), text));
 }
 
@@ -480,6 +522,30 @@ SqlResult<int64_t> object_number(const Call& call, const std::string& name, uint
     return refuse(is_role ? SqlState::undefined_object : SqlState::undefined_table,
                   fmt::format("{} \"{}\" does not exist", is_role ? "role" : "relation", name));
   return *found;
+}
+void find_object(const Call& call, const std::string& name, uint32_t type) {
+  if (const auto number = object_number(call, name, type); number && !number_in<int64_t>(name)) call.give(*number);
+}
+/// As a regproc, or `with_types` as a regprocedure. A built-in function keeps its number.
+void give_function_name(const Call& call, int64_t number, bool with_types) {
+  const auto schema = call.schema();
+  const auto routine = find_routine(*schema, number);
+  if (!routine) return call.give(number == 0 ? "-" : std::to_string(number));
+  const std::string name = shown_place(place_of(*schema, routine->name), !is_in_path(call, *schema, routine->name));
+  std::vector<std::string> words;
+  for (const auto& argument : routine->arguments) words.push_back(shown_arguments(call, shown_columns({{"", argument.type}})));
+  call.give(with_types ? fmt::format("{}({})", name, fmt::join(words, ",")) : name);
+}
+/// to_regproc(), and `with_types` to_regprocedure().
+void find_function(const Call& call, const std::string& text, bool with_types) {
+  if (with_types && !text.contains('(')) return call.fail(refuse("22P02", "expected a left parenthesis"));
+  const auto schema = call.schema();
+  const int64_t number = function_number(call, text).value_or(0);
+  const auto routine = find_routine(*schema, number);
+  if (const auto [space, own, rest] = WrittenName::of(text);
+      !routine && (queries::is_built_in(own) || queries::is_missing_function(own)))
+    return call.fail(refuse("0A000", "looking up a built-in function is not supported", "search pg_proc"));
+  if (routine) give_function_name(call, number, with_types);
 }
 std::string object_name(const Call& call, int64_t number, uint32_t type) {
   if (number == 0) return "-";
@@ -511,28 +577,44 @@ SqlResult<std::string> regnamespaces(const Call& call, std::string_view names) {
 // Advisory locks.
 
 /// 42, or 4,2 of two numbers, which are others than those of one.
-std::string lock_name(const Call& call) {
-  return std::to_string(call.integer(0)) + (call.count() > 1 ? "," + std::to_string(call.integer(1)) : "");
+std::string lock_name(const Call& call, bool shared) {
+  return std::to_string(call.integer(0)) + (call.count() > 1 ? "," + std::to_string(call.integer(1)) : "") +
+         std::string{shared ? AdvisoryLocks::shared_suffix : ""};
 }
-template <bool until_commit>
+template <bool until_commit, bool shared = false>
 void lock_now(const Call& call) {
   if (!until_commit) call.environment().note_effect();  // these are counted
-  call.give(call.environment().locks->take(lock_name(call), until_commit));
+  call.give(call.environment().locks->take(lock_name(call, shared), until_commit));
   call.environment().note_lock();
 }
-template <bool until_commit>
+template <bool until_commit, bool shared = false>
 void lock_when_free(const Call& call) {
   if (!until_commit) call.environment().note_effect();
-  call.give(call.environment().locks->wait_for(lock_name(call), until_commit, call.environment().settings->lock_timeout()));
+  call.give(
+      call.environment().locks->wait_for(lock_name(call, shared), until_commit, call.environment().settings->lock_timeout()));
   call.environment().note_lock();
 }
+template <bool shared>
 void unlock(const Call& call) {
   call.environment().note_effect();
-  call.give(call.environment().locks->give_back(lock_name(call)));
+  call.give(call.environment().locks->give_back(lock_name(call, shared)));
 }
 void unlock_all(const Call& call) {
   call.environment().note_effect();
   call.give(call.environment().locks->give_all_back());
+}
+
+/// pg_current_key(cursor, table, part)
+void current_key(const Call& call) {
+  if (!call.environment().current_key)
+    return call.fail(SqlState::feature_not_supported, "WHERE CURRENT OF is not supported here");
+  const auto key = call.environment().current_key(call.text(0), call.text(1), static_cast<size_t>(call.integer(2)));
+  key ? call.give_value(codec::to_view(*key)) : call.fail(sql::from_sql_error(key.error()));
+}
+
+/// NULL on a local socket.
+void client_address(const Call& call) {
+  if (const auto address = call.environment().settings->get("ddb.client_address"); address != "") call.give(address);
 }
 
 void sleep(const Call& call) {
@@ -577,6 +659,7 @@ constinit const FunctionList of_values{
     Function{"pg_inet", 1, entry<cast_to<oid::inet>>}.steadily(),
     Function{"pg_cidr", 1, entry<cast_to<oid::cidr>>}.steadily(),
     Function{"pg_macaddr", 1, entry<cast_to<oid::macaddr>>}.steadily(),
+    Function{"pg_xid", 1, entry<cast_to<oid::xid>>}.steadily(),
     Function{"pg_tid", 1, strict<to_tid>}.steadily(),
     Function{"pg_as", 2, strict<to_named_type>}.steadily(),
     Function{"pg_vector", 1, strict<vector>}.steadily(),
@@ -595,7 +678,6 @@ constinit const FunctionList of_values{
     Function{"array_upper", strict<array_bound<true>>},
     Function{"array_lower", strict<array_bound<false>>},
     Function{"array_to_string", entry<array_to_string>},
-    Function{"pg_size_pretty", strict<size_words>},
     Function{"pg__range", -1, entry<to_array>},
 };
 
@@ -622,7 +704,7 @@ constinit const FunctionList of_the_session{
     Function{"current_role", 0, entry<current_user>},
     Function{"pg_backend_pid", entry<backend_pid>},
     Function{"pg_is_in_recovery", entry<always<0>>},
-    Function{"current_setting", entry<current_setting>},
+    Function{"current_setting", strict<current_setting>},
     Function{"set_config", with_effect<entry<set_config>>},
     Function{"raise_error", -1, entry<raise_error>},
     Function{"pg_regclass", 1, entry<regclass>}.steadily(),
@@ -636,7 +718,10 @@ constinit const FunctionList of_the_session{
     Function{"to_regclass", entry<find_relation>}.steadily(),
     Function{"format_type", entry<format_type>}.steadily(),
     Function{"pg_get_userbyid", entry<owner_name>},
-    Function{"pg_encoding_to_char", entry<encoding>},
+    Function{"to_regtype", strict<find_type_number>}.steadily(),
+    Function{"pg_find_object", 2, strict<find_object>}.steadily(),
+    Function{"pg_function_name", 2, strict<give_function_name>}.steadily(),
+    Function{"pg_find_function", 2, strict<find_function>}.steadily(),
     Function{"pg_table_is_visible", entry<is_visible>},
     Function{"pg_type_is_visible", strict<is_visible_object>},
     Function{"pg_function_is_visible", strict<is_visible_object>},
@@ -662,13 +747,19 @@ constinit const FunctionList of_the_session{
     Function{"pg_advisory_xact_lock", with_effect<strict<lock_when_free<true>>>},
     Function{"pg_try_advisory_lock", with_effect<strict<lock_now<false>>>},
     Function{"pg_try_advisory_xact_lock", with_effect<strict<lock_now<true>>>},
-    Function{"pg_advisory_unlock", with_effect<strict<unlock>>},
+    Function{"pg_advisory_unlock", with_effect<strict<unlock<false>>>},
+    Function{"pg_advisory_lock_shared", with_effect<strict<lock_when_free<false, true>>>},
+    Function{"pg_advisory_xact_lock_shared", with_effect<strict<lock_when_free<true, true>>>},
+    Function{"pg_try_advisory_lock_shared", with_effect<strict<lock_now<false, true>>>},
+    Function{"pg_try_advisory_xact_lock_shared", with_effect<strict<lock_now<true, true>>>},
+    Function{"pg_advisory_unlock_shared", with_effect<strict<unlock<true>>>},
+    Function{"pg_current_key", 3, strict<current_key>}.steadily(),
     Function{"pg_advisory_unlock_all", with_effect<entry<unlock_all>>},
     Function{"pg_sleep", with_effect<strict<sleep>>},
     Function{"txid_current", entry<transaction_number>},
     Function{"pg_current_xact_id", entry<transaction_number>},
     Function{"inet_server_addr", entry<always_null>},
-    Function{"inet_client_addr", entry<always_null>},
+    Function{"inet_client_addr", entry<client_address>},
     Function{"pg_postmaster_start_time", entry<now>},
     Function{"has_parameter_privilege", entry<always<1>>},
     Function{"obj_description", strict<comment<false>>},
@@ -691,16 +782,20 @@ std::span<const Function> scalar_functions() {
         for (const int count : counts) one.arguments = count, out.push_back(one);
       }
     };
-    add(Needs::nothing,
-        {text_functions,      time_functions,          pattern_functions, array_functions,     made_json_functions,
-         json_path_functions, json_operator_functions, format_functions,  byte_functions,      numeric_functions,
-         real_functions,      answer_functions,        range_functions,   composite_functions, search_functions,
-         query_functions,     hstore_functions,        ltree_functions,   geometry_functions,  of_values});
-    add(Needs::nothing, {crypto_functions});
+    add(Needs::nothing, {text_functions,          time_functions,      pattern_functions,
+                         array_functions,         made_json_functions, json_path_functions,
+                         json_operator_functions, format_functions,    byte_functions,
+                         numeric_functions,       real_functions,      answer_functions,
+                         range_functions,         composite_functions, search_functions,
+                         query_functions,         hstore_functions,    ltree_functions,
+                         collation_functions,     geometry_functions,  of_values});
+    add(Needs::nothing, {information_functions, crypto_functions});
     for (const Function& one : crypto_functions)
       if (!one.steady) sql::declare_volatile(one.name);
+    add(Needs::nothing, {json_record_functions, lexeme_functions});
+    add(Needs::nothing, {address_functions, word_functions, zoned_time_functions});
     add(Needs::moment, {of_the_clock});
-    add(Needs::session, {client_functions, catalog_functions, of_the_session});
+    add(Needs::session, {privilege_functions, client_functions, catalog_functions, of_the_session});
     static const std::vector<std::string> casts = names_of_array_casts();
     for (const std::string& name : casts) out.emplace_back(name.c_str(), -1, entry<to_array>);
     return out;

@@ -50,6 +50,7 @@ Array array_of_one(const std::string& element) { return {element}; }
 template <bool in_front>
 void array_add(const Call& call) {
   const int whole = in_front ? 1 : 0;
+  if (holds_arrays(call.bytes(whole))) return call.fail(refuse("22000", "argument must be empty or one-dimensional array"));
   Array all = array_of(call.bytes(whole));
   all.insert(in_front ? all.begin() : all.end(), call.text_or_null(1 - whole));
   call.give(placed_as(call.text(whole), array_text(all)));
@@ -137,6 +138,7 @@ template <bool typed, bool all>
 void array_positions(const Call& call, std::string_view text) {
   if (holds_arrays(text)) return call.fail(refuse("0A000", "searching for elements in multidimensional arrays is not supported"));
   const Comparing given{call, typed};
+  if (given.count() > 2 && call.null(2)) return call.fail(refuse("22004", "initial position must not be null"));
   const Comparing::Element wanted = given.element(1);
   std::vector<int64_t> places;
   for (int64_t place = text.contains('{') ? first_place(text) : 1; const auto& one : array_of(text)) {
@@ -175,14 +177,21 @@ SqlResult<std::string> array_fill(const Call& call) {
   return out.empty() ? "{}" : placed_at(places, out);
 }
 /// Without so many at its end.
-SqlResult<Array> trim_array(std::string_view text, size_t count) {
+SqlResult<std::string> trim_array(std::string_view text, size_t count) {
   Array all = array_of(text);
-  if (holds_arrays(text)) return refuse(SqlState::feature_not_supported, "trim_array() of arrays of arrays is not supported");
   if (count > all.size())
     return refuse(SqlState::array_subscript_error,
                   "number of elements to trim must be between 0 and " + std::to_string(all.size()));
   all.resize(all.size() - count);
-  return all;
+  return holds_arrays(text) ? nested_array_text(all) : array_text(all);
+}
+int64_t count_elements(std::string_view array, bool nulls) {
+  return std::ranges::count_if(leaves_of(array), [&](const auto& one) { return one.has_value() != nulls; });
+}
+/// enum_range(first, last) among all labels. NULL stands for an end.
+Array enum_slice(const Array& all, const std::optional<std::string>& first, const std::optional<std::string>& last) {
+  const auto place = [&](const auto& label) { return std::ranges::find(all, label) - all.begin() + 1; };
+  return array_slice(all, first ? place(first) : 1, place(last));
 }
 /// width_bucket(x, bounds): how many of these, which are sorted, are not above it.
 SqlResult<int64_t> bucket_in(std::string_view text, const Array& bounds) {
@@ -197,6 +206,27 @@ SqlResult<int64_t> bucket_in(std::string_view text, const Array& bounds) {
     ++count;
   }
   return count;
+}
+
+SqlResult<std::string> interval_at(double fraction, const std::vector<Interval>& sorted) {
+  if (!(fraction >= 0 && fraction <= 1))
+    return refuse("22003", fmt::format("percentile value {} is not between 0 and 1", fraction));
+  const double place = fraction * static_cast<double>(sorted.size() - 1);
+  const Interval &low = sorted[static_cast<size_t>(place)], &high = sorted[static_cast<size_t>(std::ceil(place))];
+  std::optional<Interval> out = times(low, -1);
+  if (out) out = plus(high, *out);
+  if (out) out = times(*out, place - std::floor(place));
+  if (out) out = plus(low, *out);
+  return out ? SqlResult<std::string>{interval_text(*out)} : refuse("22008", "interval out of range");
+}
+/// percentile_cont() of sorted intervals, at one fraction or at an array of them.
+void interval_percentile(const Call& call, std::string_view fractions, const Array& texts) {
+  std::vector<Interval> sorted;
+  for (const auto& text : texts)
+    if (const auto one = text ? interval_of(*text) : std::nullopt) sorted.push_back(*one);
+  if (sorted.empty()) return;
+  const auto at = [&](const std::string& fraction) { return interval_at(number_in<double>(fraction).value_or(NAN), sorted); };
+  call.give(fractions.ends_with('}') ? with_each_leaf(fractions, at) : interval_at(call.real_or_nan(0), sorted));
 }
 
 /// Of a stored value, and its type's number.
@@ -214,6 +244,10 @@ constinit const FunctionList array_functions{
     Function{"pg_real", 1, strict<real>},
     Function{"array_fill", entry<array_fill>},
     Function{"trim_array", strict<trim_array>},
+    Function{"pg_interval_percentile", 2, strict<interval_percentile>},
+    Function{"pg_array_leaves", 1, strict<leaves_of>},
+    Function{"pg_count_elements", 2, strict<count_elements>},
+    Function{"pg_labels_between", 3, entry<enum_slice>},
     Function{"width_bucket", 2, strict<bucket_in>},
     Function{"array_replace", entry<array_replace<false>>},
     Function{"array_position", entry<array_positions<false, false>>},

@@ -9,6 +9,9 @@
 #include "pg/function/call.hpp"
 #include "pg/type/bits.hpp"
 #include "pg/type/encoding.hpp"
+#include "pg/type/numbers.hpp"
+#include "pg/type/numeric.hpp"
+#include "pg/type/partition_hash.hpp"
 #include "pg/type/scan.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/lexer.hpp"
@@ -139,6 +142,45 @@ void convert_to(const Call& call, std::string_view text, const Encoding& encodin
   const auto bytes = encoding.from_utf8(text);
   bytes ? call.give(codec::Blob{*bytes}) : call.fail(bytes.error());
 }
+
+/// pg_hash_remainder(modulus, type, value, ...), which the conditions of hash partitions call.
+void hash_remainder(const Call& call) {
+  SqlResult<uint64_t> hash = 0;
+  for (int i = 2; hash && i < call.count(); i += 2)
+    if (!call.null(i)) hash = partition_hash(*hash, static_cast<uint32_t>(call.integer(i - 1)), call.view(i));
+  if (!hash) return call.fail(hash.error());
+  if (call.integer(0) > 0) call.give(*hash % static_cast<uint64_t>(call.integer(0)));
+}
+
+/// float8send() and its like.
+void binary_form(const Call& call, std::string_view, std::string_view name) {
+  const auto type = std::ranges::find(types(), name, &Type::name);
+  codec::Blob out;
+  const auto put = put_binary(out.bytes, type == types().end() ? oid::text : type->oid, call.view(0));
+  put ? call.give(out) : call.fail(put.error());
+}
+SqlResult<std::string> char_of_number(int64_t number) {
+  if (!std::in_range<int8_t>(number)) return refuse(SqlState::numeric_value_out_of_range, "\"char\" out of range");
+  return char_text(static_cast<int8_t>(number));
+}
+/// Of version 3 or 5 (RFC 4122, section 4.3).
+SqlResult<std::string> uuid_of_name(std::string_view space, std::string_view name, int number) {
+  auto hash = digest(uuid_bytes(space).value_or("").append(name), number == 3 ? "md5" : "sha1");
+  if (!hash) return std::unexpected(hash.error());
+  Bytes& bytes = hash->bytes;
+  bytes[6] = static_cast<char>((bytes[6] & 0x0f) | (number & 0x0f) << 4);
+  bytes[8] = static_cast<char>((bytes[8] & 0x3f) | 0x80);
+  return *uuid_text(bytes.substr(0, 16));
+}
+/// Of version 1, with a random sequence and node (RFC 4122, section 4.5).
+std::string uuid_of_clock(const Call& call) {
+  constexpr uint64_t ticks_at_1970 = 0x01b2'1dd2'1381'4000;
+  const uint64_t ticks = ticks_at_1970 + 10 * static_cast<uint64_t>(call.environment().unix_microseconds());
+  uint64_t drawn = 0;
+  sqlite3_randomness(sizeof drawn, &drawn);
+  return fmt::format("{:08x}-{:04x}-1{:03x}-{:04x}-{:012x}", ticks & 0xffff'ffff, ticks >> 32 & 0xffff, ticks >> 48 & 0xfff,
+                     drawn >> 50 | 0x8000, (drawn & 0xffff'ffff'ffff) | 0x0300'0000'0000);
+}
 size_t bit_length(std::string_view bytes) { return bytes.size() * 8; }
 
 /// From a place that counts from 1, so many; SQLite's makes NULL of nothing.
@@ -210,6 +252,15 @@ SqlResult<std::string> combined_bits(std::string bits, std::string_view other, c
   return bits;
 }
 
+SqlResult<int> bit_at(std::string_view bits, size_t at) {
+  return at < bits.size() ? SqlResult<int>{bits[at] == '1' ? 1 : 0} : beyond_bytes(at, bits.size());
+}
+SqlResult<std::string> with_bit_at(std::string bits, size_t at, uint64_t bit) {
+  if (at >= bits.size()) return beyond_bytes(at, bits.size());
+  if (bit > 1) return refuse(SqlState::invalid_parameter_value, "new bit must be 0 or 1");
+  return bits[at] = static_cast<char>('0' + bit), bits;
+}
+
 std::string shifted_bits(const std::string& bits, int64_t to_the_left) {
   const size_t places = std::min(static_cast<size_t>(std::abs(to_the_left)), bits.size());
   const std::string zeros(places, '0');
@@ -219,6 +270,7 @@ std::string shifted_bits(const std::string& bits, int64_t to_the_left) {
 }  // namespace
 
 constinit const FunctionList byte_functions{
+    Function{"pg_hash_remainder", -1, entry<hash_remainder>},
     Function{"hashtext", strict<hash_text>},
     Function{"pg_substr_bytes", strict<part_of_bytes>},
     Function{"encode", strict<encode_bytes>},
@@ -235,6 +287,13 @@ constinit const FunctionList byte_functions{
     Function{"bit_length", strict<bit_length>},
     Function{"convert_from", strict<convert_from>},
     Function{"convert_to", strict<convert_to>},
+    Function{"pg_send", 2, strict<binary_form>},
+    Function{"pg_char", 1, strict<char_of_number>},
+    Function{"pg_char_number", 1, strict<char_number>},
+    Function{"pg_uuid_of_name", 3, strict<uuid_of_name>},
+    Function{"uuid_generate_v1mc", entry<uuid_of_clock>}.needing(Needs::moment),
+    Function{"pg_get_bit", strict<bit_at>},
+    Function{"pg_set_bit", strict<with_bit_at>},
     Function{"pg_bits", 1, strict<bits_of>},
     Function{"pg_fitted_bits", 3, strict<fitted_bits>},
     Function{"pg_stored_bits", 1, entry<bits_as_number>},

@@ -1,4 +1,6 @@
 // Functions with which tools read the catalogs, and that information_schema is built on.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cstdint>
 #include <optional>
@@ -6,6 +8,7 @@
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/information_types.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/define/shown_expression.hpp"
 #include "pg/function/call.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/identifier.hpp"
@@ -25,42 +28,34 @@ std::optional<int64_t> size_of_type(uint32_t type, int32_t modifier) {
 void partition_key_words(const Call& call) {
   const auto schema = call.schema();
   for (const auto& [id, table] : schema->tables)
-    if (const auto key = oid_of(id) == call.integer(0) ? PartitionKey::of(table) : std::nullopt) call.give(key->words());
+    if (const auto key = oid_of(id) == call.integer(0) ? PartitionKey::of(table) : std::nullopt) call.give(key->words(table));
+}
+
+void partition_condition_words(const Call& call) {
+  const auto schema = call.schema();
+  for (const auto& [id, table] : schema->tables)
+    if (const auto partition = oid_of(id) == call.integer(0) ? Partition::find(*schema, table.name) : std::nullopt)
+      call.give(shown_expression(fmt::format("({})", fmt::join(sql::bounds_in(partition->condition), " AND ")), table));
+}
+
+void partition_root(const Call& call) {
+  const auto schema = call.schema();
+  for (const auto& [id, table] : schema->tables)
+    if (oid_of(id) == call.integer(0) && (PartitionKey::of(table) || Partition::find(*schema, table.name)))
+      if (const sql::Table* const root = schema->find_table(root_of(*schema, table.name))) call.give(oid_of(root->id));
 }
 
 /// pg_regrole(name) is its number, and the other way round.
 void regrole(const Call& call) {
-  if (call.type(0) == SQLITE_INTEGER) return call.give(shown_identifier(role_name(call.environment(), call.integer(0))));
+  if (const int64_t given = call.integer(0); call.type(0) == SQLITE_INTEGER) {
+    const std::string found = role_name(call.environment(), given);
+    const bool exists =
+        found.starts_with("pg_") || given == role_oid(sql::everybody) || role_number(call.environment(), found) == given;
+    return call.give(exists ? shown_identifier(found) : given == 0 ? "-" : call.text(0));
+  }
   const std::string said = call.text(0), name = said.starts_with('"') ? sql::unquote(said) : sql::to_lower(said);
   const auto number = role_number(call.environment(), name);
   number ? call.give(*number) : call.fail(SqlState::undefined_object, "role \"" + name + "\" does not exist");
-}
-
-/// Memberships have no circles.
-bool is_member(const sql::Access& all, const sql::Role* role, const sql::Role* group, bool with_rights) {
-  if (role == nullptr || role == group) return role != nullptr;
-  return (role->inherits || !with_rights) && std::ranges::any_of(role->member_of, [&](const sql::Membership& one) {
-           return is_member(all, all.find(one.role), group, with_rights);
-         });
-}
-
-/// pg_has_role([user,] role, 'USAGE' or 'MEMBER').
-void give_has_role(const Call& call) {
-  const Environment& environment = call.environment();
-  const auto name = [&](int i) {
-    return call.type(i) == SQLITE_INTEGER ? role_name(environment, call.integer(i)) : call.text(i);
-  };
-  const std::string user = call.count() > 2 ? name(0) : environment.user, group = name(call.count() - 2);
-  const std::string right = sql::to_lower(call.text(call.count() - 1));
-  for (const std::string& one : {user, group})
-    if (!one.starts_with("pg_") && !role_number(environment, one))
-      return call.fail(SqlState::undefined_object, "role \"" + one + "\" does not exist");
-  if (right.contains("option"))
-    return call.fail(SqlState::feature_not_supported, "pg_has_role() is not supported with ADMIN OPTION");
-  const bool has_all = user == environment.user && is_superuser(environment);
-  const sql::Access& all = roles_of(environment);
-  const sql::Role* const role = all.find(user);
-  call.give(has_all || (role != nullptr && role->superuser) || is_member(all, role, all.find(group), !right.contains("member")));
 }
 
 /// pg_acl_parts(items, n): the n-th column of aclexplode(), as an array. An item is grantee=letters/grantor.
@@ -87,13 +82,6 @@ void acl_parts(const Call& call, const std::string& items, int64_t column) {
   call.give(array_text(out));
 }
 
-/// The bits of UPDATE, INSERT and DELETE: views are not updatable by themselves.
-void relation_changes(const Call& call) {
-  const auto schema = call.schema();
-  const auto is_it = [&](const auto& entry) { return oid_of(entry.first) == call.integer(0); };
-  call.give(std::ranges::any_of(schema->tables, is_it) ? 4 + 8 + 16 : 0);
-}
-
 /// Monitoring names these in queries of views that have no rows here.
 void log_position(const Call& call) {
   call.fail(SqlState::feature_not_supported,
@@ -118,8 +106,8 @@ constinit const FunctionList catalog_functions{
     Function{"_pg_datetime_precision", strict<size_of_type<&TypeSizes::second_digits>>},
     Function{"pg_regrole", 1, strict<regrole>}.steadily(),
     Function{"pg_acl_parts", 2, strict<acl_parts>},
-    Function{"pg_has_role", strict<give_has_role>},
-    Function{"pg_relation_is_updatable", strict<relation_changes>},
+    Function{"pg_get_partition_constraintdef", strict<partition_condition_words>},
+    Function{"pg_partition_root", strict<partition_root>},
     Function{"pg_get_partkeydef", strict<partition_key_words>},
     Function{"pg_current_wal_lsn", entry<log_position>},
     Function{"pg_lsn", 1, strict<log_position>},

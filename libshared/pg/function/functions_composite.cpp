@@ -5,6 +5,7 @@
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
+#include "pg/type/styled_text.hpp"
 #include "pg/type/values.hpp"
 
 namespace ddb::pg {
@@ -15,7 +16,8 @@ namespace {
 SqlResult<std::string> composite(const Call& call, const std::string& record, uint32_t type) {
   const auto schema = call.schema();
   const auto found = Composite::find(*schema, type);
-  return found ? found->value(*schema, record, call.count() > 2 ? Zeros::kept : Zeros::dropped)
+  return found ? found->value(*schema, with_stored_times(record, type, *schema, call.zone()),
+                              call.count() > 2 ? Zeros::kept : Zeros::dropped)
                : refuse("42704", "this type does not exist any more");
 }
 SqlResult<Array> composite_array(const Call& call, std::string_view records, uint32_t array_type) {

@@ -7,6 +7,7 @@
 #include "pg/type/decimal.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/number_pattern.hpp"
+#include "pg/type/numbers.hpp"
 #include "pg/type/scan.hpp"
 #include "pg/type/time_pattern.hpp"
 #include "pg/type/utf8.hpp"
@@ -17,35 +18,48 @@ namespace ddb::pg {
 
 namespace {
 
-/// format('%s %I %L', ...), with %2$s and %-10s.
-void format(const Call& call, std::string_view pattern) {
+/// format('%s %I %L', ...), with %2$s, %-10s and %*s.
+void give_formatted(const Call& call, std::string_view pattern, const std::optional<Array>& values) {
+  const auto count = values ? std::ssize(*values) : 0;
+  const auto argument = [&](int place) -> const auto& { return (*values)[static_cast<size_t>(place - 1)]; };
   std::string out;
   int next = 1;
   const auto number = [](std::string_view& from) {
     return number_in<int>("0" + std::string{take_while(from, sql::is_digit)}).value_or(INT32_MAX);
+  };
+  const auto take_place = [&] {  // zero: none is written
+    std::string_view behind = pattern;
+    const int place = number(behind);
+    return place > 0 && take_prefix(behind, "$") ? (pattern = behind, place) : 0;
   };
   while (out += take_while(pattern, [](char c) { return c != '%'; }), take_prefix(pattern, "%")) {
     if (take_prefix(pattern, "%")) {
       out += '%';
       continue;
     }
-    std::string_view behind = pattern;
-    const int place = number(behind);
-    const bool placed = place > 0 && take_prefix(behind, "$");
-    if (placed) pattern = behind;
-    const bool left = take_prefix(pattern, "-");
-    if (pattern.starts_with('*')) return call.fail(refuse("0A000", "a width of * is not supported"));
-    const auto width = static_cast<size_t>(number(pattern));
+    const int place = take_place();
+    bool left = !take_while(pattern, [](char c) { return c == '-'; }).empty();
+    int64_t given = 0;
+    if (take_prefix(pattern, "*")) {
+      const int from = take_place();
+      if (from > 0) next = from;
+      if (next > count) return call.fail(SqlState::invalid_parameter_value, "too few arguments for format()");
+      if (argument(next) && !call.take(integer_value(std::string_view{*argument(next)}, oid::int4), given)) return;
+      left = left || given < 0, ++next;
+    } else {
+      given = number(pattern);
+    }
+    const auto width = static_cast<size_t>(std::abs(given));
     const char type = pattern.empty() ? '\0' : pattern.front();
     if (!take_one_of(pattern, "sIL"))
       return call.fail(SqlState::invalid_parameter_value, "unrecognized format() type specifier: %s, %I and %L are known");
-    const int at = placed ? place : next;
-    if (at >= call.count()) return call.fail(SqlState::invalid_parameter_value, "too few arguments for format()");
+    const int at = place > 0 ? place : next;
+    if (at > count) return call.fail(SqlState::invalid_parameter_value, "too few arguments for format()");
     next = at + 1;
-    if (type == 'I' && call.null(at))
+    if (type == 'I' && !argument(at))
       return call.fail(SqlState::null_value_not_allowed, "null values cannot be formatted as an SQL identifier");
-    const std::string value = call.text(at);
-    const std::string text = type == 'L'   ? (call.null(at) ? "NULL" : shown_literal(value))
+    const std::string value = argument(at).value_or("");
+    const std::string text = type == 'L'   ? (!argument(at) ? "NULL" : shown_literal(value))
                              : type == 'I' ? shown_identifier(value)
                                            : value;
     const auto letters = static_cast<size_t>(characters_in(text));
@@ -54,6 +68,7 @@ void format(const Call& call, std::string_view pattern) {
   }
   call.give(out);
 }
+void format(const Call& call, std::string_view pattern) { give_formatted(call, pattern, call.texts(1)); }
 
 /// to_char(1234.5, '9,999.99'). The third argument says that it is a float4.
 SqlResult<std::string> number_text(const Call& call, std::string_view text, std::string_view format) {
@@ -61,7 +76,7 @@ SqlResult<std::string> number_text(const Call& call, std::string_view text, std:
   const auto number = Decimal::of(text);
   const bool binary = call.type(0) == SQLITE_FLOAT || (call.type(0) == SQLITE_INTEGER && scientific);
   if (binary ? !std::isfinite(call.real(0)) : !number)
-    return refuse(SqlState::feature_not_supported, "to_char() of NaN and infinities is not supported");
+    return number_by_pattern(infinity_named(text).value_or(NAN), format, call.count() > 2 ? 6 : binary ? 15 : 0);
   return binary ? number_by_pattern(call.real(0), format, call.count() > 2 ? 6 : 15) : number_by_pattern(*number, format);
 }
 
@@ -81,11 +96,9 @@ SqlResult<std::string> read_moment(const Call& call, std::string_view text, std:
 }  // namespace
 
 constinit const FunctionList format_functions{
-    Function{"pg_format", entry<format>},
-    Function{"pg_number_text", -1, entry<number_text>},
-    Function{"to_number", strict<text_number>},
-    Function{"to_date", strict<read_moment<true>>},
-    Function{"to_timestamp", 2, strict<read_moment<false>>},
+    Function{"pg_format_array", 2, entry<give_formatted>}, Function{"pg_format", entry<format>},
+    Function{"pg_number_text", -1, entry<number_text>},    Function{"to_number", strict<text_number>},
+    Function{"to_date", strict<read_moment<true>>},        Function{"to_timestamp", 2, strict<read_moment<false>>},
 };
 
 }  // namespace ddb::pg

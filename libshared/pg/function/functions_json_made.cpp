@@ -46,6 +46,34 @@ std::string built_array(const Call& call) {
   return "[" + joined_texts(all, ", ") + "]";
 }
 
+/// json_build_array() or json_build_object() of the elements of a JSON array.
+SqlResult<std::string> built_from_elements(std::string_view array, bool is_object) {
+  const auto items = json_items(array).value_or(std::vector<JsonItem>{});
+  if (is_object && items.size() % 2 == 1) return refuse("22023", "argument list must have even number of elements");
+  std::string out = is_object ? "{" : "[";
+  for (size_t i = 0; i < items.size(); ++i) {
+    const std::string& value = items[i].value;
+    const bool is_key = is_object && i % 2 == 0;
+    if (is_key && (value == "null" || json_items(value))) return refuse("22023", "a key must be a scalar, and cannot be null");
+    if (i > 0) out += is_object && !is_key ? " : " : ", ";
+    out += is_key && !value.starts_with('"') ? codec::json_string(value) : value;
+  }
+  return out + (is_object ? '}' : ']');
+}
+
+/// row_to_json(x, true) has a line for each outermost item.
+std::string items_in_lines(const std::string& json, bool is_wanted) {
+  const auto items = is_wanted ? json_items(json) : std::nullopt;
+  if (!items) return json;
+  std::string out = json.substr(0, 1);
+  for (const auto& [name, value] : *items) {
+    if (out.size() > 1) out += ",\n ";
+    if (json.front() == '{') (out += codec::json_string(name)) += ':';
+    out += value;
+  }
+  return out + json.back();
+}
+
 void member_step(std::string& members, const Call& call) {
   if (call.null(0)) return call.fail(SqlState::invalid_parameter_value, "field name must not be null");
   members += (members.empty() ? "" : ", ") + codec::json_string(call.text(0)) + " : " + call.text(1);
@@ -102,6 +130,8 @@ constinit const FunctionList made_json_functions{
     Function{"pg_json_row", -1, entry<row>},
     Function{"pg_json_row_or_null", -1, entry<row_or_null>},
     Function{"pg_json_list", entry<built_array>},
+    Function{"pg_json_of_elements", 2, strict<built_from_elements>},
+    Function{"pg_json_lines", 2, strict<items_in_lines>},
     Function{"pg_json_keys", strict<pieces<Piece::name, true>>},
     Function{"pg_json_values", 1, strict<pieces<Piece::value, true>>},
     Function{"pg_json_value_texts", strict<pieces<Piece::text, true>>},

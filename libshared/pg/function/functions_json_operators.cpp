@@ -63,7 +63,7 @@ void json_get(const Call& call, std::string_view json, std::string_view key) {
   Slice found;
   if (by_place && first == '[') found = element(in, call.integer(1));
   if (!by_place && first == '{') found = member(in, key);
-  const bool by_path = !by_place && !found && (key == "$" || key.starts_with("$.") || key.starts_with("$["));
+  const bool by_path = !by_place && !found && (key.starts_with("$.") || key.starts_with("$["));
   if (in.ok() && !by_path) return give_slice(call, found);
   select(call, "SELECT ?1 -> ?2");
 }
@@ -154,11 +154,13 @@ Json json_join(Json a, Json b) {
 }
 
 /// Without an element, by its place, or without members of these names and elements that are these texts.
+/// The names are in an array, unless they are `listed` as arguments.
+template <bool listed = false>
 SqlResult<Json> json_without(const Call& call, Json json) {
   if (json.is_scalar()) return refuse(SqlState::invalid_parameter_value, "cannot delete from scalar");
   const bool object = json.kind == JsonKind::object, by_place = call.type(1) == SQLITE_INTEGER;
   if (by_place && object) return refuse(SqlState::invalid_parameter_value, "cannot delete from object using integer index");
-  const Array keys = by_place ? Array{} : array_of(call.text(1));
+  const Array keys = by_place ? Array{} : listed ? call.texts(1) : array_of(call.text(1));
   const int64_t place = by_place ? call.integer(1) + (call.integer(1) < 0 ? std::ssize(json.items) : 0) : -1;
   const size_t step = object ? 2 : 1;
   Json left{.kind = json.kind};
@@ -199,8 +201,10 @@ constinit const FunctionList json_operator_functions{
     Function{"pg_json_has_any", strict<json_has<false>>},
     Function{"pg_json_has_all", strict<json_has<true>>},
     Function{"pg_json_join", strict<of_two_jsons<json_join>>},
-    Function{"pg_json_without", strict<json_without>},
-    Function{"pg_json_without_keys", 2, strict<json_without>},  // of views that were made with it
+    Function{"pg_json_without", strict<json_without<>>},
+    Function{"pg_json_without_all", 2, strict<json_without<true>>},
+    Function{"pg_json_without_all", entry<json_without<true>>},
+    Function{"pg_json_without_keys", 2, strict<json_without<>>},  // of views that were made with it
 };
 
 }  // namespace ddb::pg

@@ -22,17 +22,26 @@ bool is_true(const Call& call, int i) {
 /// What a function makes of the items that a path finds.
 enum class PathResult : uint8_t { exists, match, array, rows, first };
 
-/// (json, path [, variables [, silent]]). Operators are always silent.
-template <PathResult result, bool is_operator = false>
-void follow_path(const Call& call, const Json& json, std::string_view text, const std::optional<Json>& variables) {
-  const auto path = JsonPath::parse(text);
+/// Operators are always silent. `zoned` may use the session's time zone.
+enum class PathCaller : uint8_t { function, symbol, zoned };
+
+int64_t offset_in_session(const Call& call, int64_t wall, bool dated) {
+  if (!dated) wall += day_of(call.zone().to_wall(call.beginning())) * day_microseconds;
+  return (wall - call.zone().to_moment(wall)) / 1'000'000;
+}
+
+/// (json, path [, variables [, silent]])
+void give_found(const Call& call, PathResult result, PathCaller caller) {
+  Json json, variables{.kind = JsonKind::object};
+  if (!read_argument(call, 0, json) || (call.count() > 2 && !read_argument(call, 2, variables))) return;
+  const auto path = JsonPath::parse(call.bytes(1));
   if (!path) return call.fail(path.error());
-  if (variables && variables->kind != JsonKind::object)
+  if (variables.kind != JsonKind::object)
     return call.fail(SqlState::invalid_parameter_value, "\"vars\" argument is not an object");
-  const bool silent = is_operator || (call.count() > 3 && is_true(call, 3));
+  const bool silent = caller == PathCaller::symbol || (call.count() > 3 && is_true(call, 3));
   const auto matches = std::bind_front(matches_pattern, call);
-  auto [items, error] =
-      path->find(json, variables.value_or(Json{.kind = JsonKind::object}), matches, result == PathResult::exists);
+  const auto offsets = caller == PathCaller::zoned ? std::bind_front(offset_in_session, call) : JsonPath::Offsets{};
+  auto [items, error] = path->find(json, variables, matches, result == PathResult::exists, offsets);
   if (error && (!silent || error->sqlstate == "42704" || error->sqlstate == "0A000")) return call.fail(*error);
   const auto is_single = [&](JsonKind kind) { return items.size() == 1 && items.front().kind == kind; };
   switch (result) {
@@ -50,6 +59,10 @@ void follow_path(const Call& call, const Json& json, std::string_view text, cons
   for (const Json& item : items) rows.emplace_back(json_text(item));
   call.give(rows);
 }
+template <PathResult result, PathCaller caller = PathCaller::function>
+void follow_path(const Call& call) {
+  give_found(call, result, caller);
+}
 
 // Changes.
 
@@ -61,9 +74,9 @@ SqlResult<void> change_json(Json& json, std::span<const Array::value_type> path,
                             size_t level = 0) {
   if (json.is_scalar() && change == Change::provide)
     return refuse(SqlState::invalid_parameter_value, "cannot replace existing key: the path leads through a scalar");
-  if (json.is_scalar()) return {};
   if (!path[level])
     return refuse(SqlState::null_value_not_allowed, fmt::format("path element at position {} is null", level + 1));
+  if (json.is_scalar()) return {};
   const std::string& key = *path[level];
   std::vector<Json>& items = json.items;
   const bool object = json.kind == JsonKind::object;
@@ -123,6 +136,17 @@ SqlResult<Json> insert_at(const Call& call, Json json, const Array& path, const 
   return changed_at(std::move(json), path, behind ? Change::insert_behind : Change::insert_before, value);
 }
 SqlResult<Json> remove_at(Json json, const Array& path) { return changed_at(std::move(json), path, Change::remove, {}); }
+/// The fifth argument says what to do with a value that is NULL.
+SqlResult<Json> set_leniently(const Call& call, Json json, const Array& path, const std::optional<Json>& value, bool) {
+  const std::string_view treatment = call.count() > 4 ? call.bytes(4) : "use_json_null";
+  if (treatment == "use_json_null" || (value && !call.null(4)))
+    return set_at(call, std::move(json), path, value.value_or(Json{}));
+  if (treatment == "delete_key") return remove_at(std::move(json), path);
+  if (treatment == "return_target") return json;
+  if (treatment == "raise_exception") return refuse(SqlState::null_value_not_allowed, "JSON value must not be null");
+  return refuse(SqlState::invalid_parameter_value,
+                R"(null_value_treatment must be "delete_key", "return_target", "use_json_null", or "raise_exception")");
+}
 
 /// jsonb_object('{a,1,b,2}'), jsonb_object('{a,b}', '{1,2}')
 template <bool binary>
@@ -166,8 +190,14 @@ constinit const FunctionList json_path_functions{
     Function{"jsonb_path_query_array", strict<follow_path<PathResult::array>>},
     Function{"jsonb_path_query_first", strict<follow_path<PathResult::first>>},
     Function{"pg_json_path_rows", strict<follow_path<PathResult::rows>>},
-    Function{"pg_json_path_exists", strict<follow_path<PathResult::exists, true>>},
-    Function{"pg_json_path_match", strict<follow_path<PathResult::match, true>>},
+    Function{"pg_json_path_exists", strict<follow_path<PathResult::exists, PathCaller::symbol>>},
+    Function{"pg_json_path_match", strict<follow_path<PathResult::match, PathCaller::symbol>>},
+    Function{"jsonb_path_exists_tz", strict<follow_path<PathResult::exists, PathCaller::zoned>>}.needing(Needs::moment),
+    Function{"jsonb_path_match_tz", strict<follow_path<PathResult::match, PathCaller::zoned>>}.needing(Needs::moment),
+    Function{"jsonb_path_query_array_tz", strict<follow_path<PathResult::array, PathCaller::zoned>>}.needing(Needs::moment),
+    Function{"jsonb_path_query_first_tz", strict<follow_path<PathResult::first, PathCaller::zoned>>}.needing(Needs::moment),
+    Function{"pg_json_path_rows_tz", strict<follow_path<PathResult::rows, PathCaller::zoned>>}.needing(Needs::moment),
+    Function{"jsonb_set_lax", entry<set_leniently>},
     Function{"jsonb_set", strict<set_at>},
     Function{"jsonb_insert", strict<insert_at>},
     Function{"pg_json_remove", strict<remove_at>},

@@ -29,7 +29,7 @@ std::string join_paths(const std::string& a, const std::string& b) { return a + 
 std::string descendants_end(const std::string& path) { return path.empty() ? "\xf4\x8f\xbf\xbf" : path + "/"; }
 
 /// From 0, without `end`.
-SqlResult<std::string> labels_between(std::string_view path, int64_t first, int64_t end) {
+SqlResult<std::string> subpath_between(std::string_view path, int64_t first, int64_t end) {
   const auto labels = labels_of_path(path);
   if (first < 0 || first >= std::ssize(labels) || first > end) return refuse("22023", "invalid positions");
   return fmt::to_string(fmt::join(labels.begin() + first, labels.begin() + std::min(end, std::ssize(labels)), "."));
@@ -38,7 +38,7 @@ SqlResult<std::string> labels_between(std::string_view path, int64_t first, int6
 /// Negative ones count from the end.
 SqlResult<std::string> labels_from(std::string_view path, int64_t offset, std::optional<int64_t> wanted) {
   const int64_t size = std::ssize(labels_of_path(path)), length = wanted.value_or(size), first = offset + (offset < 0 ? size : 0);
-  return labels_between(path, first, length < 0 ? size + length : first + length);
+  return subpath_between(path, first, length < 0 ? size + length : first + length);
 }
 
 /// -1: it is not there.
@@ -89,7 +89,7 @@ constinit const FunctionList ltree_functions{
     Function{"nlevel", strict<count_labels>},
     Function{"pg_ltree_join", strict<join_paths>},
     Function{"pg_descendants_end", 1, strict<descendants_end>}.steadily(),
-    Function{"subltree", strict<labels_between>},
+    Function{"subltree", strict<subpath_between>},
     Function{"subpath", strict<labels_from>},
     Function{"pg_ltree_index", strict<find_labels>},
     Function{"pg_common_ancestor", strict<common_ancestor>},

@@ -13,7 +13,6 @@
 #include "codec/decimal_order.hpp"
 #include "pg/function/aggregate.hpp"
 #include "pg/function/kernels.hpp"
-#include "pg/type/address.hpp"
 #include "pg/type/decimal.hpp"
 #include "pg/type/money.hpp"
 #include "pg/type/numbers.hpp"
@@ -44,10 +43,6 @@ static std::optional<Decimal> decimal(const Call& call, int i) {
 static bool read_argument(const Call& call, int i, Decimal& out) {
   auto number = decimal(call, i);
   return number && (out = *std::move(number), true);
-}
-static bool read_argument(const Call& call, int i, Address& out) {
-  const auto address = Address::of(call.bytes(i), false);
-  return call.take(address ? SqlResult<Address>{*address} : invalid_input("inet", call.bytes(i)), out);
 }
 
 namespace {
@@ -135,7 +130,12 @@ Result<double> limit_of_ln(double a, double) { return limit_of_logarithm(1, a); 
 
 Decimal add_decimals(const Decimal& a, const Decimal& b) { return a.plus(b); }
 Decimal subtract_decimals(const Decimal& a, const Decimal& b) { return a.minus(b); }
-Decimal multiply(const Decimal& a, const Decimal& b) { return a.times(b); }
+SqlResult<Decimal> multiply(const Decimal& a, const Decimal& b) {
+  Decimal product = a.times(b);
+  if (product.whole_digits() > Decimal::scale_max)
+    return refuse(SqlState::numeric_value_out_of_range, "value overflows numeric format");
+  return product.scale() > Decimal::scale_max ? product.rounded(Decimal::scale_max) : std::move(product);
+}
 Decimal divide(const Decimal& a, const Decimal& b) { return a.divided_by(b); }
 Decimal remainder(const Decimal& a, const Decimal& b) { return a.remainder(b); }
 template <Decimal (*compute)(const Decimal&, const Decimal&)>
@@ -276,9 +276,19 @@ void bits_step(std::optional<int64_t>& bits, const Call& call) {
   if (!call.null(0)) bits = bits ? Join{}(*bits, call.integer(0)) : call.integer(0);
 }
 void bits_value(std::optional<int64_t>& bits, const Call& call) { call.give(bits); }
+/// The same of bit strings.
+template <typename Join>
+void bit_string_step(std::optional<std::string>& bits, const Call& call) {
+  if (call.null(0)) return;
+  const std::string_view other = call.bytes(0);
+  if (!bits) return void(bits = other);
+  if (bits->size() != other.size()) return call.fail(refuse("22026", "cannot combine bit strings of different sizes"));
+  for (size_t i = 0; char& bit : *bits) bit = static_cast<char>('0' | Join{}(bit, other[i++]));
+}
+void bit_string_value(std::optional<std::string>& bits, const Call& call) { call.give(bits); }
 
 SqlResult<Decimal> factorial(int64_t number) {
-  constexpr int64_t longest = 400;  // of which the text has fewer digits than Decimal takes
+  constexpr int64_t longest = 5000;  // of which the text has fewer digits than Decimal takes
   if (number < 0) return refuse(SqlState::numeric_value_out_of_range, "factorial of a negative number is undefined");
   if (number > longest)
     return refuse(SqlState::feature_not_supported, "factorial() above " + std::to_string(longest) + " is not supported");
@@ -289,9 +299,8 @@ SqlResult<Decimal> factorial(int64_t number) {
 
 /// The least scale that shows all of it.
 int needed_scale(const Decimal& number) {
-  int scale = number.scale();
-  while (scale > 0 && number.cut(scale - 1) == number) --scale;
-  return scale;
+  const std::string text = number.text();
+  return number.scale() == 0 ? 0 : static_cast<int>(text.find_last_not_of('0') - text.find('.'));
 }
 template <bool least>
 void scale(const Call& call) {
@@ -315,8 +324,8 @@ void width_bucket(const Call& call) {
     if (up ? x >= high : x <= high) return call.give(count + 1);
     call.give(std::min(inside(), count - 1) + 1);
   };
-  if (call.type(0) == SQLITE_FLOAT || call.type(1) == SQLITE_FLOAT || call.type(2) == SQLITE_FLOAT) {
-    const double x = call.real(0), low = call.real(1), high = call.real(2);
+  if (infinite_numeric(call, 0) || call.type(0) == SQLITE_FLOAT || call.type(1) == SQLITE_FLOAT || call.type(2) == SQLITE_FLOAT) {
+    const double x = infinite_numeric(call, 0).value_or(call.real(0)), low = call.real(1), high = call.real(2);
     return place(x, low, high, [&] { return static_cast<int64_t>(static_cast<double>(count) * ((x - low) / (high - low))); });
   }
   const auto x = decimal(call, 0);
@@ -344,7 +353,9 @@ void to_integer(const Call& call) {
 template <uint32_t type>
 void to_real(const Call& call) {
   if (call.type(0) == SQLITE_TEXT) return call.give(take_value(call.bytes(0), type, Format::text));
-  call.give_value(type == oid::float4 ? static_cast<double>(static_cast<float>(call.real(0))) : call.real(0));
+  const double value = call.real(0), narrow = type == oid::float4 ? static_cast<double>(static_cast<float>(value)) : value;
+  if (narrow == value || (narrow != 0 && !std::isinf(narrow))) return call.give_value(narrow);
+  call.fail(SqlState::numeric_value_out_of_range, narrow == 0 ? "value out of range: underflow" : "value out of range: overflow");
 }
 
 // Money is calculated in cents.
@@ -353,9 +364,11 @@ SqlResult<int64_t> cents_of_argument(const Call& call) {
   const auto cents = cents_in(call.view(0));
   return cents ? SqlResult<int64_t>{*cents} : invalid_input("money", call.bytes(0));
 }
-SqlResult<codec::Value> rounded_money(double cents) {
-  constexpr double beyond = 1e18;
-  return money_of_cents(std::llrint(std::isnan(cents) ? beyond : std::clamp(cents, -beyond, beyond)));
+SqlResult<codec::Value> rounded_money(long double cents) {
+  return money_of_cents(std::abs(cents) < 0x1p63L ? std::llrint(cents) : INT64_MAX);  // which is out of range
+}
+SqlResult<codec::Value> money_of_argument(const Call& call, double cents) {
+  return call.type(0) == SQLITE_INTEGER ? money_of_cents(call.integer(0)) : rounded_money(cents);
 }
 
 struct MoneySum {
@@ -367,7 +380,7 @@ void money_step(MoneySum& sum, const Call& call) {
   if (int64_t cents = 0; !call.null(0) && call.take(cents_of_argument(call), cents)) sum.cents += cents * sign, sum.count += sign;
 }
 void money_result(MoneySum& sum, const Call& call) {
-  if (sum.count > 0) call.give(rounded_money(static_cast<double>(sum.cents)));
+  if (sum.count > 0) call.give(rounded_money(sum.cents));
 }
 
 /// stddev() and variance(), of a sample or of all there is, of doubles where one is among them.
@@ -377,12 +390,21 @@ struct Spread {
   int64_t count = 0;
   int64_t not_finite = 0;
   bool real = false;
+  // Doubles are also added up as PostgreSQL rounds them (Youngs and Cramer). That cannot be undone, so NaN once a value has left.
+  double real_sum = 0;
+  double deviations = 0;
 };
 template <int sign>
 void spread_step(Spread& spread, const Call& call) {
   if (call.null(0)) return;
   spread.count += sign;
   spread.real = spread.real || call.type(0) == SQLITE_FLOAT;
+  if (sign < 0 || call.type(0) != SQLITE_FLOAT) spread.deviations = NAN;
+  if (const auto count = static_cast<double>(spread.count); !std::isnan(spread.deviations)) {
+    spread.real_sum += call.real(0);
+    const double apart = call.real(0) * count - spread.real_sum;
+    if (count > 1) spread.deviations += apart * apart / (count * (count - 1));
+  }
   if (infinite_numeric(call, 0) || is_no_number(call, 0)) {
     spread.not_finite += sign;
   } else if (const auto number = decimal(call, 0)) {
@@ -395,6 +417,8 @@ void give_spread(const Spread& spread, const Call& call, bool sample, bool root)
   const int64_t count = spread.count;
   if (count == 0 || (sample && count == 1)) return;
   if (spread.not_finite > 0) return call.give(no_number);
+  if (const double mean = spread.deviations / static_cast<double>(sample ? count - 1 : count); spread.real && std::isfinite(mean))
+    return call.give(root ? std::sqrt(mean) : mean);
   const Decimal all{count};
   const Decimal above = all.times(spread.squares).minus(spread.sum.times(spread.sum));
   if (above.is_zero() || above.is_negative()) return call.give("0");
@@ -517,34 +541,6 @@ void integer_total(IntegerTotal& total, const Call& call) {
   sum ? call.give(*sum) : call.give(infinity_text(total.others));
 }
 
-bool is_within(const Address& inner, const Address& outer, bool or_same) { return outer.contains(inner, or_same); }
-bool has_within(const Address& outer, const Address& inner, bool or_same) { return outer.contains(inner, or_same); }
-bool networks_meet(const Address& a, const Address& b) { return a.contains(b, true) || b.contains(a, true); }
-
-__uint128_t host_number(const Address& address) {
-  __uint128_t number = 0;
-  for (const char byte : address.host) number = number << 8 | static_cast<uint8_t>(byte);
-  return number;
-}
-
-template <int sign>
-SqlResult<std::string> moved_address(const Address& address, int64_t offset) {
-  __uint128_t number = 0;
-  const bool overflows = __builtin_add_overflow(host_number(address), __int128_t{sign} * offset, &number);
-  Address moved = address;
-  for (size_t i = moved.host.size(); i > 0; --i, number >>= 8) moved.host[i - 1] = static_cast<char>(number);
-  if (overflows || number != 0) return refuse(SqlState::numeric_value_out_of_range, "result is out of range");
-  return moved.text();
-}
-
-SqlResult<int64_t> address_distance(const Address& to, const Address& from) {
-  if (to.host.size() != from.host.size()) return refuse("22023", "cannot subtract inet values of different sizes");
-  int64_t distance = 0;
-  if (__builtin_sub_overflow(host_number(to), host_number(from), &distance))
-    return refuse(SqlState::numeric_value_out_of_range, "result is out of range");
-  return distance;
-}
-
 /// SQLite compares the keys of a RANGE as doubles once they are too large for its integers.
 SqlResult<codec::Value> frame_key(const Call& call) {
   if (const double size = std::abs(call.real(0)); size < 1e15 || std::isinf(size)) return codec::to_owned(call.view(0));
@@ -554,16 +550,10 @@ SqlResult<codec::Value> frame_key(const Call& call) {
 }  // namespace
 
 constinit const FunctionList numeric_functions{
-    Function{"pg_network_within", 3, strict<is_within>},
-    Function{"pg_network_has", 3, strict<has_within>},
-    Function{"pg_networks_meet", strict<networks_meet>},
-    Function{"pg_address_plus", strict<moved_address<1>>},
-    Function{"pg_address_minus", strict<moved_address<-1>>},
-    Function{"pg_address_distance", strict<address_distance>},
     Function{"pg_numeric", -1, entry<to_numeric>}.steadily().in_batches(kernels::to_numeric),
     Function{"pg_frame_key", 1, strict<frame_key>},
     Function{"pg_cents", 1, strict<cents_of_argument>},
-    Function{"pg_of_cents", 1, strict<rounded_money>},
+    Function{"pg_of_cents", 1, strict<money_of_argument>},
     Function{"pg_number", 1, entry<to_number>}.steadily().in_batches(kernels::operation_kernel<batch::Op::to_number>),
     Function{"pg_number_beside", 2, entry<to_number_beside>}.steadily(),
     Function{"pg_numeric_order", 1, entry<numeric_order>},
@@ -630,6 +620,9 @@ constinit const AggregateList numeric_aggregates{
     AggregateOf<std::optional<int64_t>>::make<bits_step<std::bit_and<>>, bits_value>("bit_and"),
     AggregateOf<std::optional<int64_t>>::make<bits_step<std::bit_or<>>, bits_value>("bit_or"),
     AggregateOf<std::optional<int64_t>>::make<bits_step<std::bit_xor<>>, bits_value>("bit_xor"),
+    AggregateOf<std::optional<std::string>>::make<bit_string_step<std::bit_and<>>, bit_string_value>("pg_bit_and"),
+    AggregateOf<std::optional<std::string>>::make<bit_string_step<std::bit_or<>>, bit_string_value>("pg_bit_or"),
+    AggregateOf<std::optional<std::string>>::make<bit_string_step<std::bit_xor<>>, bit_string_value>("pg_bit_xor"),
     AggregateOf<MoneySum>::make<money_step<1>, money_result, money_step<-1>>("pg_money_sum"),
     AggregateOf<IntegerTotal>::make<integer_step<1>, integer_total, integer_step<-1>>("pg_integer_sum")
         .in_batches(kernels::aggregate_kernel<batch::AggregateFunction::integer_sum>),

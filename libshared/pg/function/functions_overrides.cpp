@@ -11,6 +11,8 @@
 #include "pg/type/json.hpp"
 #include "pg/type/letters.hpp"
 #include "pg/type/numbers.hpp"
+#include "pg/type/scan.hpp"
+#include "pg/type/styled_text.hpp"
 #include "pg/type/types.hpp"
 #include "pg/type/utf8.hpp"
 #include "pg/type/values.hpp"
@@ -31,13 +33,14 @@ SqlResult<std::string_view> substring_of(std::string_view text, int64_t from, st
 /// overlay(text PLACING other FROM start [FOR length])
 void overlay(const Call& call, std::string_view text, std::string_view other, int64_t start, std::optional<int64_t> length) {
   if (start < 1) return call.fail(SqlState::substring_error, "negative substring length not allowed");
-  if (call.type(0) == SQLITE_BLOB) {
-    const auto gone = static_cast<size_t>(std::max<int64_t>(length.value_or(std::ssize(other)), 0));
-    return call.give(codec::Blob{Bytes{text}.replace(std::min(static_cast<size_t>(start - 1), text.size()), gone, other)});
-  }
-  std::string out{take_characters(text, start - 1)};
-  (void)take_characters(text, length.value_or(characters_in(other)));
-  call.give(out.append(other).append(text));
+  const bool of_bytes = call.type(0) == SQLITE_BLOB;
+  const auto place = [&](int64_t count) {
+    return std::min(of_bytes ? static_cast<size_t>(std::max<int64_t>(count, 0)) : behind_characters(text, 0, count), text.size());
+  };
+  const int64_t kept = std::min<int64_t>(start - 1, INT32_MAX);
+  const int64_t gone = std::min<int64_t>(length.value_or(of_bytes ? std::ssize(other) : characters_in(other)), INT32_MAX);
+  std::string out = fmt::format("{}{}{}", text.substr(0, place(kept)), other, text.substr(place(kept + gone)));
+  of_bytes ? call.give(codec::Blob{std::move(out)}) : call.give(out);
 }
 
 // LIKE.
@@ -86,6 +89,14 @@ SqlResult<bool> like_case(std::string_view text, std::string_view pattern, std::
 SqlResult<bool> like_nocase(std::string_view text, std::string_view pattern, std::optional<std::string_view> escape) {
   return like_case(lower_letters(text), lower_letters(pattern), escape);
 }
+SqlResult<bool> like_bytes(std::string_view text, std::string_view pattern, std::optional<std::string_view> escape) {
+  const auto characters = [](std::string_view bytes) {
+    std::string out;
+    for (const char byte : bytes) append_utf8(out, static_cast<uint8_t>(byte));
+    return out;
+  };
+  return like_case(characters(text), characters(pattern), characters(escape.value_or("\\")));
+}
 
 // Values as text.
 
@@ -102,8 +113,22 @@ void sure_digits(const Call& call) {
   const auto number = Decimal::of(std::string_view{fmt::format("{:.{}g}", call.real(0), count)});
   number ? call.give(*number) : call.give(infinity_text(call.real(0)));
 }
+/// A shape has the name, the type and the shape of each field.
+std::vector<Field> fields_in_shape(std::string_view shape) {
+  const Array parts = shape.starts_with('{') && !holds_arrays(shape) ? array_of(shape) : Array{};
+  std::vector<Field> out;
+  for (size_t i = 0; i + 2 < parts.size(); i += 3)
+    out.push_back({.name = {},
+                   .type = number_in<uint32_t>(parts[i + 1].value_or("")).value_or(0),
+                   .parts = fields_in_shape(parts[i + 2].value_or(""))});
+  return out;
+}
 /// pg_local(x[, type]): a moment as clocks in the session's time zone show it, or those of an array or a range.
+/// pg_local(text, shape): such a text in the session's styles. Releases up to 0.4.0 return it as it is.
 std::string local(const Call& call, std::string_view, std::optional<uint32_t> type) {
+  if (type == oid::unknown && call.zone().styles() != Styles{})
+    if (const auto fields = fields_in_shape(call.bytes(1)); !fields.empty())
+      return styled_text(call.text(0), fields.front().type, call.zone(), fields.front().parts);
   return text_of_value(type.value_or(oid::timestamptz), call.view(0), call.zone());
 }
 /// A jsonb whose elements are asked for by number: a value that has none is its own first one.
@@ -152,6 +177,7 @@ constinit const FunctionList answer_functions{
     Function{"pg_substr", strict<substring_of>}.in_batches(sql::report::substring_kernel),
     Function{"pg_overlay", strict<overlay>},
     Function{"pg_like", 2, strict<like_case>}.in_batches(kernels::with<kernels::like, batch::PatternKind::like>),
+    Function{"pg_like_bytes", -1, strict<like_bytes>},
     Function{"pg_like", 3, strict<like_case>},
     Function{"pg_ilike", 2, strict<like_nocase>}.in_batches(kernels::with<kernels::like, batch::PatternKind::ilike>),
     Function{"pg_ilike", 3, strict<like_nocase>},

@@ -1,5 +1,8 @@
 // Regular expressions and SIMILAR TO.
+#include <fmt/format.h>
+
 #include <array>
+#include <functional>
 #include <optional>
 
 #include "pg/function/call.hpp"
@@ -26,6 +29,9 @@ std::optional<RegExp> compiled(const Call& call, int slot, const std::string& pa
   RegExp::Options options{.postgres = true};
   for (const char flag : flags) {
     if (flag == 'g' || options.set(flag)) continue;
+    if (flag != 'b' && flag != 'e')
+      return call.fail(SqlState::invalid_parameter_value, fmt::format("invalid regular expression option in \"{}\"", flags)),
+             std::nullopt;
     return call.fail(SqlState::feature_not_supported,
                      "the option \"" + std::string{flag} + "\" of regular expressions is not supported"),
            std::nullopt;
@@ -46,15 +52,11 @@ std::optional<std::string> part_of(const std::string& text, RegExp::Span span) {
 }
 
 /// Of the pattern in argument 1, from character `start` on, as long as `take` returns true. False: the call has failed.
-template <class Take>
-bool each_match(const Call& call, const std::string& text, const std::string& flags, const Take& take, int64_t start = 1) {
+bool each_match(const Call& call, const std::string& text, const std::string& flags,
+                const std::function<bool(const Match&)>& take, int64_t start = 1) {
   const auto expression = compiled(call, 1, call.text(1), flags);
-  for (size_t at = behind_characters(text, 0, start - 1); expression;) {
-    const Match match = expression->find(text, at);
-    if (match.empty() || !take(match)) return true;
-    at = behind_characters(text, match[0].end, match[0].begin == match[0].end ? 1 : 0);
-  }
-  return false;
+  if (expression) expression->find_each(text, behind_characters(text, 0, start - 1), take);
+  return expression.has_value();
 }
 
 /// regexp(pattern, text)
@@ -74,12 +76,26 @@ void give_substring(const Call& call, const std::string& pattern) {
 }
 void substring(const Call& call) { give_substring(call, call.text(1)); }
 
-/// regexp_replace(text, pattern, replacement [, flags]); \1 to \9 and \& are what was found.
-void replace(const Call& call, const std::string& text, std::string_view, const std::string& replacement,
-             const std::string& flags) {
+/// An argument that may be left out, and is `least` then; nullopt: it is beyond its bounds, and the call has failed.
+std::optional<int64_t> quantity(const Call& call, int i, const char* name, int64_t least, int64_t most = INT64_MAX) {
+  const int64_t value = call.count() > i ? call.integer(i) : least;
+  if (value >= least && value <= most) return value;
+  return call.fail(SqlState::invalid_parameter_value,
+                   "invalid value for parameter \"" + std::string{name} + "\": " + std::to_string(value)),
+         std::nullopt;
+}
+
+/// regexp_replace(text, pattern, replacement [, flags]), or if `placed`, [, start [, n [, flags]]]; \1 to \9 and \& are what was found.
+template <bool placed>
+void replace(const Call& call, const std::string& text, std::string_view, const std::string& replacement) {
+  const std::string flags = call.text(placed ? 5 : 3);
+  const auto start = placed ? quantity(call, 3, "start", 1) : 1;
+  auto wanted = call.count() > 4 ? quantity(call, 4, "n", 0) : flags.contains('g') ? 0 : 1;  // zero: all
+  if (!start || !wanted) return;
   std::string out;
   size_t behind = 0;
   const auto put = [&](const Match& match) {
+    if (*wanted > 1) return --*wanted, true;
     out.append(text, behind, match[0].begin - behind);
     sql::spend(replacement.size());
     behind = match[0].end;
@@ -89,9 +105,9 @@ void replace(const Call& call, const std::string& text, std::string_view, const 
       if (next != '&' && (next < '1' || next > '9')) out += replacement[next == '\\' ? ++i : i];
       else if (++i, group < match.size()) out += part_of(text, match[group]).value_or("");
     }
-    return flags.contains('g') && out.size() <= result_bytes_max;
+    return wanted == 0 && out.size() <= result_bytes_max;
   };
-  if (!each_match(call, text, flags, put)) return;
+  if (!each_match(call, text, flags, put, *start)) return;
   out.size() > result_bytes_max ? call.fail(SqlState::program_limit_exceeded, "the result is too large")
                                 : call.give(out.append(text, behind));
 }
@@ -125,15 +141,6 @@ void split_by_pattern(const Call& call, const std::string& text) {
   if (!each_match(call, text, call.text(2), cut)) return;
   out.emplace_back(text.substr(from));
   call.give(out);
-}
-
-/// An argument that may be left out, and is `least` then; nullopt: it is beyond its bounds, and the call has failed.
-std::optional<int64_t> quantity(const Call& call, int i, const char* name, int64_t least, int64_t most = INT64_MAX) {
-  const int64_t value = call.count() > i ? call.integer(i) : least;
-  if (value >= least && value <= most) return value;
-  return call.fail(SqlState::invalid_parameter_value,
-                   "invalid value for parameter \"" + std::string{name} + "\": " + std::to_string(value)),
-         std::nullopt;
 }
 
 /// regexp_count(text, pattern [, start [, flags]])
@@ -175,11 +182,14 @@ std::optional<std::string> similar_pattern(const Call& call, int i) {
   static constexpr std::array<std::string_view, 2> marks{"){1,1}?(", "){1,1}(?:"};
   const std::string escape = call.count() > i + 1 ? call.text(i + 1) : "\\";
   if (escape.size() > 1)
-    return call.fail(SqlState::invalid_escape_sequence, "invalid escape string: it must be empty or one byte"), std::nullopt;
+    return call.fail(characters_in(escape) > 1 ? SqlState::invalid_escape_sequence : SqlState::feature_not_supported,
+                     "invalid escape string: it must be empty or one byte"),
+           std::nullopt;
   std::string out = "^(?:";
-  bool escaped = false, inside = false;  // brackets
-  size_t marked = 0;
+  bool escaped = false;
+  size_t marked = 0, brackets = 0, first_member = 0;  // a ] in that place closes nothing
   for (const char c : call.text(i)) {
+    const bool inside = brackets > 0;
     if (std::exchange(escaped, !escaped && escape.contains(c))) {
       if (c != '"' || inside) (out += '\\') += c;
       else if (marked < marks.size()) out += marks.at(marked++);
@@ -191,7 +201,9 @@ std::optional<std::string> similar_pattern(const Call& call, int i) {
       if (c == '\\' || (!inside && (c == '.' || c == '^' || c == '$'))) out += '\\';
       if (!inside && (c == '%' || c == '_' || c == '(')) out += c == '%' ? ".*" : c == '_' ? "." : "(?:";
       else out += c;
-      inside = inside ? c != ']' : c == '[';
+      if (c == '[' && brackets++ == 0) first_member = out.size();
+      else if (c == '^' && out.size() == first_member + 1 && out.ends_with("[^")) ++first_member;
+      else if (c == ']' && inside && out.size() > first_member + 1) --brackets;
     }
   }
   return out + ")$";
@@ -219,7 +231,8 @@ constinit const FunctionList pattern_functions{
     Function{"regexp_count", strict<count_matches>},
     Function{"regexp", 2, strict<regexp>},
     Function{"pg_substring", strict<substring>},
-    Function{"regexp_replace", strict<replace>},
+    Function{"regexp_replace", strict<replace<false>>},
+    Function{"pg_regexp_replace_from", strict<replace<true>>},
     Function{"pg_similar", strict<similar>},
     Function{"pg_similar_part", strict<similar_part>},
     Function{"regexp_instr", strict<place_of_match>},

@@ -6,8 +6,10 @@
 
 #include "base/text.hpp"
 #include "codec/json.hpp"
+#include "codec/row.hpp"
 #include "pg/function/aggregate.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/array_parts.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/decimal.hpp"
 #include "pg/type/interval.hpp"
@@ -87,31 +89,62 @@ std::optional<std::string> array_item(std::string_view text, int64_t subscript, 
   return placed_as(text, *items[place], 1);
 }
 
-std::string array_part(std::string_view text, int64_t from, int64_t to) {
-  const Array items = array_of(text);
-  const int64_t origin = first_place(text), first = std::max<int64_t>(from - origin, 0);
-  const int64_t end = std::min(to - origin + 1, std::ssize(items));
-  return first >= end ? "{}"
-                      : (holds_arrays(text) ? nested_array_text : array_text)({items.begin() + first, items.begin() + end});
+/// Reads the arguments from `first` on: `step` of them for each dimension. nullopt: one is NULL.
+std::optional<std::vector<SliceBounds>> slice_bounds(const Call& call, int first, int end, int step) {
+  std::vector<SliceBounds> out;
+  for (int i = first; i < end; i += step) {
+    if (call.null(i) || call.null(i + step - 1)) return std::nullopt;
+    out.push_back({static_cast<int32_t>(call.integer(i)), static_cast<int32_t>(call.integer(i + step - 1))});
+  }
+  return out;
 }
 
-/// pg_array_set(array, first place, last place, an array of the new elements)
-SqlResult<std::optional<std::string>> array_set(const Call& call) {
-  if (call.null(1) || call.null(2)) return refuse("22004", "array subscript in assignment must not be null");
-  if (call.null(3)) return call.text_or_null(0);
-  Array items = array_of(call.bytes(0));
-  const Array given = leaves_of(call.text(3));
-  const int64_t origin = items.empty() ? call.integer(1) : std::min(first_place(call.text(0)), call.integer(1));
-  const int64_t added = items.empty() ? 0 : first_place(call.text(0)) - origin;  // before the first element
-  const int64_t first = call.integer(1) - origin + 1, last = call.integer(2) - origin + 1;
-  if (holds_arrays(call.text(0))) return refuse("0A000", "assignment to a part of an array of arrays is not supported");
-  if (last < first) return refuse("2202E", "upper bound cannot be less than lower bound");
-  if (last - first >= std::ssize(given)) return refuse("2202E", "source array too small");
-  if (std::cmp_greater(first + added, result_bytes_max / 16)) return refuse("54000", "array size exceeds the maximum allowed");
-  items.insert(items.begin(), static_cast<size_t>(added), std::nullopt);
-  items.resize(std::max(items.size(), static_cast<size_t>(last)));
-  std::copy_n(given.begin(), last - first + 1, items.begin() + first - 1);
-  return placed_at({&origin, 1}, array_text(items));
+/// pg_array_slice(array, first, last, ...)
+void array_part(const Call& call) {
+  if (const auto bounds = slice_bounds(call, 1, call.count(), 2)) call.give(slice_of(call.bytes(0), *bounds));
+}
+
+void assign_slice(const Call& call, const std::optional<std::vector<SliceBounds>>& bounds,
+                  const std::optional<std::string>& source) {
+  if (!bounds) return call.fail(refuse("22004", "array subscript in assignment must not be null"));
+  source ? call.give(with_slice(call.bytes(0), *bounds, leaves_of(*source))) : call.give(call.text_or_null(0));
+}
+
+/// pg_with_slice(array, new elements, first, last, ...)
+void array_with_slice(const Call& call) { assign_slice(call, slice_bounds(call, 2, call.count(), 2), call.text_or_null(1)); }
+
+/// pg_array_set(array, first, last, new elements), which stored rules may have.
+void array_set(const Call& call) { assign_slice(call, slice_bounds(call, 1, 3, 2), call.text_or_null(3)); }
+
+/// pg_with_element(array, element, subscript, ...)
+void array_with_element(const Call& call) {
+  if (holds_arrays(call.bytes(0)) && std::ssize(sizes_of(call.bytes(0))) != call.count() - 2)
+    return call.fail(refuse("2202E", "wrong number of array subscripts"));
+  assign_slice(call, slice_bounds(call, 2, call.count(), 1), array_text({call.text_or_null(1)}));
+}
+
+/// pg_with_field(record, number of its fields, place, value)
+void record_with_field(const Call& call) {
+  RecordFields fields = fields_of(call.bytes(0)).value_or(RecordFields{});
+  fields.resize(static_cast<uint16_t>(call.integer(1)));
+  if (const auto place = static_cast<size_t>(call.integer(2)); place < fields.size()) fields[place] = call.text_or_null(3);
+  call.give(record_text(fields));
+}
+
+/// pg_row_hash(values): 32 bits. NULLs at the end do not count, so ADD COLUMN keeps it. Views may have it, so it is a stored format.
+void row_hash(const Call& call) {
+  std::vector<ValueView> cells;
+  for (int i = 0; i < call.count(); ++i) {
+    const bool is_whole = call.type(i) == SQLITE_FLOAT && call.real(i) == static_cast<double>(call.integer(i));
+    cells.push_back(is_whole ? ValueView{call.integer(i)} : call.view(i));  // RETURNING may have it in either form
+  }
+  while (!cells.empty() && codec::is_null(cells.back())) cells.pop_back();
+  uint64_t hash = 0;
+  for (const char byte : codec::encode_row(0, cells)) {
+    hash = (hash + static_cast<uint8_t>(byte) + 1) * 0x9e3779b97f4a7c15;
+    hash = (hash ^ (hash >> 32)) * 0xbf58476d1ce4e5b9;
+  }
+  call.give(hash >> 32);
 }
 
 /// {1,2,...}, one for each element.
@@ -232,7 +265,11 @@ constinit const FunctionList query_functions{
     Function{"pg_amount", 2, entry<amount>},
     Function{"pg_array_set", 4, entry<array_set>},
     Function{"pg_array_item", 3, strict<array_item>},
-    Function{"pg_array_slice", 3, strict<array_part>},
+    Function{"pg_array_slice", -1, strict<array_part>},
+    Function{"pg_with_slice", -1, entry<array_with_slice>},
+    Function{"pg_with_element", -1, entry<array_with_element>},
+    Function{"pg_with_field", 4, entry<record_with_field>},
+    Function{"pg_row_hash", -1, entry<row_hash>},
     Function{"pg_array_cast", -1, strict<array_cast>},
     Function{"pg_array_fitted", 3, strict<array_fitted>},
     Function{"pg_places_in", strict<places_in>},

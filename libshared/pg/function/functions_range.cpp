@@ -1,7 +1,7 @@
-// Functions and operators of ranges. The first argument of each is the range's type, which Typing has written there.
+// Functions and operators of ranges and multiranges. The first argument of each is the type of the ranges.
 
 #include "pg/function/call.hpp"
-#include "pg/type/range.hpp"
+#include "pg/type/multirange.hpp"
 #include "pg/type/types.hpp"
 #include "pg/type/values.hpp"
 
@@ -9,6 +9,16 @@ namespace ddb::pg {
 
 static bool read_argument(const Call& call, int i, Range& out) {
   return call.take(Range::of(call.bytes(i), static_cast<uint32_t>(call.integer(0)), call.zone()), out);
+}
+
+/// Also of the text of one range.
+static SqlResult<Multirange> ranges_in(std::string_view text, uint32_t type, const Zone& zone = {}) {
+  if (text.find('{') < text.find_first_of("[(")) return Multirange::of(text, type, zone);
+  const auto range = Range::of(text, type, zone);
+  return range ? SqlResult<Multirange>{Multirange::of(type, {*range})} : std::unexpected(range.error());
+}
+static bool read_argument(const Call& call, int i, Multirange& out) {
+  return call.take(ranges_in(call.bytes(i), static_cast<uint32_t>(call.integer(0)), call.zone()), out);
 }
 
 namespace {
@@ -64,6 +74,52 @@ SqlResult<Range> range_join(uint32_t, const Range& a, std::string_view op, const
   return op == "*" ? a.common(b) : op == "-" ? a.without(b) : a.joined(b, op == "merge");
 }
 
+Multirange multirange(uint32_t, Multirange given) { return given; }
+Range multirange_hull(uint32_t, const Multirange& given) { return given.hull(); }
+
+Array multirange_parts(uint32_t, const Multirange& given) {
+  Array out;
+  for (const Range& one : given.ranges) out.emplace_back(one.text());
+  return out;
+}
+
+bool multirange_has(uint32_t, const Multirange& given, std::string_view value) {
+  return std::ranges::any_of(given.ranges, [&](const Range& one) { return one.contains(value); });
+}
+
+bool multirange_test(uint32_t type, const Multirange& a, std::string_view op, const Multirange& b) {
+  if (op == "@>" || op == "<@") return (op == "@>" ? b.without(a) : a.without(b)).ranges.empty();
+  return op == "&&" ? !a.common(b).ranges.empty() : ranges_test(type, a.hull(), op, b.hull());
+}
+
+Multirange multirange_join(uint32_t type, Multirange a, std::string_view op, const Multirange& b) {
+  if (op != "+") return op == "*" ? a.common(b) : a.without(b);
+  a.ranges.insert(a.ranges.end(), b.ranges.begin(), b.ranges.end());
+  return Multirange::of(type, std::move(a.ranges));
+}
+
+/// The union or the intersection of ranges or multiranges, without those that are NULL. `result`: its type.
+void fold_ranges(const Call& call, uint32_t result, const Array& texts, bool intersects) {
+  const uint32_t type = range_of_multirange(result);
+  std::optional<Multirange> all;
+  for (const auto& text : texts) {
+    if (!text) continue;
+    sql::spend(text->size());
+    auto next = ranges_in(*text, type);
+    if (!next) return call.fail(next.error());
+    if (all && !intersects) all->ranges.insert(all->ranges.end(), next->ranges.begin(), next->ranges.end());
+    else all = all ? all->common(*next) : *next;
+  }
+  if (all) call.give(result == type ? all->hull().text() : Multirange::of(type, std::move(all->ranges)).text());
+}
+
+/// int4multirange(ranges...)
+void multirange_of_all(const Call& call, uint32_t type, const Array& texts) {
+  if (texts.size() > 1 && std::ranges::count(texts, std::optional<std::string>{}) > 0)
+    return call.fail(SqlState::null_value_not_allowed, "multirange values cannot contain null members");
+  texts.empty() ? call.give("{}") : fold_ranges(call, multirange_of(type), texts, false);
+}
+
 }  // namespace
 
 constinit const FunctionList range_functions{
@@ -77,6 +133,14 @@ constinit const FunctionList range_functions{
     Function{"pg_range_is", 3, strict<range_is>},
     Function{"pg_range_test", 4, strict<range_test>},
     Function{"pg_range_join", 4, strict<range_join>},
+    Function{"pg_multirange", 2, strict<multirange>},
+    Function{"pg_multirange_of", 2, strict<multirange_of_all>},
+    Function{"pg_multirange_hull", 2, strict<multirange_hull>},
+    Function{"pg_multirange_parts", 2, strict<multirange_parts>},
+    Function{"pg_multirange_has", 3, strict<multirange_has>},
+    Function{"pg_multirange_test", 4, strict<multirange_test>},
+    Function{"pg_multirange_join", 4, strict<multirange_join>},
+    Function{"pg_fold_ranges", 3, strict<fold_ranges>},
 };
 
 }  // namespace ddb::pg

@@ -44,6 +44,30 @@ double cotangent(double angle) { return 1 / std::tan(angle); }
 double negate(double value) { return -value; }
 double arc_of_two(double y, double x) { return std::atan2(y, x); }
 
+// Angles in degrees. Scaling by the values at 30, 45 and 60 degrees makes those exact; the steps are PostgreSQL's, and so the last digits.
+
+double low_sine(double angle) { return std::sin(angle * degree) / std::sin(30 * degree) / 2; }
+double low_cosine(double angle) { return 1 - (1 - std::cos(angle * degree)) / (1 - std::cos(60 * degree)) / 2; }
+double sine_of_degrees(double angle) {
+  angle = std::fmod(angle, 360);
+  if (angle < 0 || angle > 180) return -sine_of_degrees(angle < 0 ? -angle : 360 - angle);
+  if (angle > 90) angle = 180 - angle;
+  return angle <= 30 ? low_sine(angle) : low_cosine(90 - angle);
+}
+double cosine_of_degrees(double angle) {
+  angle = std::abs(std::fmod(angle, 360));
+  if (angle > 180) angle = 360 - angle;
+  return angle > 90 ? -cosine_of_degrees(180 - angle) : angle <= 60 ? low_cosine(angle) : low_sine(90 - angle);
+}
+double tangent_of_degrees(double angle) { return sine_of_degrees(angle) / cosine_of_degrees(angle) + 0.0; }  // no -0
+double cotangent_of_degrees(double angle) { return cosine_of_degrees(angle) / sine_of_degrees(angle) + 0.0; }
+double degrees_of_sine(double x) {
+  return x < 0 ? -degrees_of_sine(-x) : x <= 0.5 ? std::asin(x) / std::asin(0.5) * 30 : 90 - std::acos(x) / std::acos(0.5) * 60;
+}
+double degrees_of_cosine(double x) { return x <= 0.5 ? 90 - degrees_of_sine(x) : std::acos(x) / std::acos(0.5) * 60; }
+double degrees_of_tangent(double x) { return std::atan(x) / std::atan(1.0) * 45; }
+double degrees_of_two(double y, double x) { return std::atan2(y, x) / std::atan(1.0) * 45; }
+
 SqlResult<double> real_root(double value) {
   return value < 0 ? refuse(SqlState::invalid_argument_for_power_function, "cannot take square root of a negative number")
                    : of_one<std::sqrt>(value);
@@ -138,7 +162,7 @@ constinit const FunctionList real_functions{
         kernels::with<kernels::on_reals, batch::Op::multiply>),
     Function{"pg_real_divide", entry<of_reals<std::divides<double>>>}.in_batches(
         kernels::with<kernels::on_reals, batch::Op::divide>),
-    Function{"cot", entry<cotangent>},
+    Function{"cot", entry<of_one<cotangent>>},
     Function{"cbrt", entry<of_one<std::cbrt>>},
     Function{"pg_real_negate", entry<negate>},
     Function{"pg_real_abs", entry<of_one<std::fabs>>}.in_batches(kernels::with<kernels::on_reals, batch::Op::absolute>),
@@ -161,6 +185,14 @@ constinit const FunctionList real_functions{
     Function{"pg_real_acos", entry<of_one<std::acos>>},
     Function{"pg_real_atan", entry<of_one<std::atan>>},
     Function{"pg_real_atan2", entry<arc_of_two>},
+    Function{"pg_real_sind", entry<of_one<sine_of_degrees>>},
+    Function{"pg_real_cosd", entry<of_one<cosine_of_degrees>>},
+    Function{"pg_real_tand", entry<of_one<tangent_of_degrees>>},
+    Function{"pg_real_cotd", entry<of_one<cotangent_of_degrees>>},
+    Function{"pg_real_asind", entry<of_one<degrees_of_sine>>},
+    Function{"pg_real_acosd", entry<of_one<degrees_of_cosine>>},
+    Function{"pg_real_atand", entry<of_one<degrees_of_tangent>>},
+    Function{"pg_real_atan2d", entry<degrees_of_two>},
     Function{"pg_real_sinh", entry<of_one<std::sinh>>},
     Function{"pg_real_cosh", entry<of_one<std::cosh>>},
     Function{"pg_real_tanh", entry<of_one<std::tanh>>},

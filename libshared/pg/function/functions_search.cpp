@@ -114,6 +114,12 @@ double similarity_threshold(const Call& call) {
 void is_similar_enough(const Call& call) { call.give(ts::similarity(call.text(0), call.text(1)) >= similarity_threshold(call)); }
 void show_threshold(const Call& call) { call.give_value(double{static_cast<float>(similarity_threshold(call))}); }
 
+bool has_similar_words(const Call& call, std::string_view wanted, std::string_view text, bool whole_words) {
+  const char* const name = whole_words ? "pg_trgm.strict_word_similarity_threshold" : "pg_trgm.word_similarity_threshold";
+  const double threshold = std::strtod(call.environment().settings->get(name).value_or("").c_str(), nullptr);
+  return ts::word_similarity(wanted, text, whole_words) >= threshold;
+}
+
 void show_trigrams(const Call& call) {
   const std::vector<std::string> trigrams = ts::shown_trigrams(call.text(0));
   call.give(array_text({trigrams.begin(), trigrams.end()}));
@@ -151,6 +157,8 @@ constinit const FunctionList search_functions{
     Function{"similarity_dist", strict<trigram_distance>},
     Function{"similarity_op", strict<is_similar_enough>}.needing(Needs::moment),
     Function{"show_limit", entry<show_threshold>}.needing(Needs::moment),
+    Function{"pg_word_similarity", 3, strict<ts::word_similarity>},
+    Function{"pg_has_similar_words", 3, strict<has_similar_words>}.needing(Needs::moment),
     Function{"show_trgm", strict<show_trigrams>},
 };
 

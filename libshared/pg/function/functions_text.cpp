@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 
 #include "base/text.hpp"
 #include "codec/key.hpp"
@@ -194,8 +195,25 @@ void random_uuid(const Call& call) {
   bytes[8] = static_cast<unsigned char>((bytes[8] & 0x3f) | 0x80);
   call.give(uuid_text(Bytes{bytes.begin(), bytes.end()}));
 }
+SqlResult<void> set_seed(const Call& call, double seed) {
+  if (!(std::abs(seed) <= 1)) return refuse(SqlState::invalid_parameter_value, "the seed must be from -1 to 1");
+  const auto split_mix = [&](uint64_t step) {
+    uint64_t bits = static_cast<uint64_t>(static_cast<int64_t>(seed * (0x1p52 - 1))) + step * 0x9e3779b97f4a7c15;
+    bits = (bits ^ bits >> 30) * 0xbf58476d1ce4e5b9;
+    bits = (bits ^ bits >> 27) * 0x94d049bb133111eb;
+    return bits ^ bits >> 31;
+  };
+  call.environment().note_effect();
+  call.environment().settings->random_state().emplace(split_mix(1), split_mix(2));
+  return {};
+}
 /// At least 0, below 1.
 void random(const Call& call) {
+  if (auto& state = call.environment().settings->random_state()) {  // xoroshiro128**, so that a seed gives PostgreSQL's numbers
+    const uint64_t first = state->first, mixed = first ^ state->second;
+    *state = {std::rotl(first, 24) ^ mixed ^ (mixed << 16), std::rotl(mixed, 37)};
+    return call.give_value(static_cast<double>(std::rotl(first * 5, 7) * 9 >> 12) * 0x1p-52);
+  }
   uint64_t bits = 0;
   sqlite3_randomness(sizeof bits, &bits);
   call.give_value(static_cast<double>(bits >> 11) * 0x1p-53);
@@ -239,6 +257,7 @@ constinit const FunctionList text_functions{
     Function{"parse_ident", strict<parse_identifier>},
     Function{"uuid_generate_v4", entry<random_uuid>}.needing(Needs::moment),
     Function{"uuid_generate_v1", entry<random_uuid>}.needing(Needs::moment),
+    Function{"setseed", with_effect<strict<set_seed>>}.needing(Needs::session),
     Function{"pg_random", entry<random>}.needing(Needs::moment),
     Function{"pg_btrim", 2, strict<trim_sides<true, true>>},
     Function{"pg_ltrim", 2, strict<trim_sides<true, false>>},

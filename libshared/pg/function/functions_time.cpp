@@ -12,6 +12,7 @@
 #include "pg/type/decimal.hpp"
 #include "pg/type/field.hpp"
 #include "pg/type/interval.hpp"
+#include "pg/type/scan.hpp"
 #include "pg/type/time_pattern.hpp"
 #include "pg/type/types.hpp"
 #include "pg/type/values.hpp"
@@ -19,6 +20,11 @@
 #include "pg/type/zone.hpp"
 
 namespace ddb::pg {
+
+static bool read_argument(const Call& call, int i, ZonedTime& out) {
+  const auto time = ZonedTime::of(call.bytes(i));
+  return call.take(time ? SqlResult<ZonedTime>{*time} : invalid_input("time with time zone", call.bytes(i)), out);
+}
 
 namespace {
 
@@ -35,6 +41,19 @@ SqlResult<std::string> moment_text(std::optional<int64_t> moment, bool zone) {
 
 std::unexpected<SqlError> unknown_zone(const std::string& name) {
   return refuse(SqlState::invalid_parameter_value, "time zone \"" + name + "\" not recognized");
+}
+
+/// The argument of a function. Translations mark the abbreviations that are also names of zones (../query/rewrite/calls.cpp).
+std::optional<Zone> zone_named(std::string_view name) {
+  const auto zone = take_prefix(name, "abbreviation ") ? std::nullopt : Zone::find(name);
+  return zone ? zone : Zone::abbreviated(name);
+}
+
+/// Days and months are the zone's: one may have 23 hours.
+std::optional<int64_t> moved_in_zone(int64_t moment, const Interval& by, const Zone& zone) {
+  const Interval days{by.months, by.days, 0};
+  const auto day = moved(zone.to_wall(moment), days);
+  return day ? moved(days == Interval{} ? moment : zone.to_moment(*day), {0, 0, by.microseconds}) : day;
 }
 
 bool is_infinite(std::string_view moment) { return moment.ends_with("infinity"); }
@@ -79,11 +98,25 @@ std::optional<double> part(std::string_view field, const Interval& interval) {
   return days * 86'400 + static_cast<double>(interval.microseconds) / 1e6;
 }
 
+std::optional<int64_t> offset_part(std::string_view field, int64_t ahead) {
+  if (field == "timezone") return ahead;
+  if (field == "timezone_hour") return ahead / 3600;
+  return field == "timezone_minute" ? std::optional{ahead / 60 % 60} : std::nullopt;
+}
+
+bool is_field_of_moments(std::string_view field) { return field == "julian" || part(field, int64_t{0}) || offset_part(field, 0); }
+
+std::unexpected<SqlError> no_such_unit(std::string_view field) {
+  if (is_field_of_moments(field)) return refuse("0A000", fmt::format("unit \"{}\" not supported for this type", field));
+  return refuse(SqlState::invalid_parameter_value, fmt::format("unit \"{}\" not recognized for this type", field));
+}
+
 /// date_part('year', x) and EXTRACT(year FROM x).
 template <bool exact>
 void date_part(const Call& call, std::string_view word, const std::string& text) {
   const std::string field = field_named(word);
   if (is_infinite(text)) {  // only what grows with time has a value
+    if (!is_field_of_moments(field)) return call.fail(no_such_unit(field));
     if (std::string_view{" epoch julian year isoyear decade century millennium "}.contains(" " + field + " "))
       call.give_value(text.starts_with('-') ? -HUGE_VAL : HUGE_VAL);
     return;
@@ -92,9 +125,7 @@ void date_part(const Call& call, std::string_view word, const std::string& text)
   const auto moment = absolute ? timestamp_number(text) : wall_time(call, text);
   const auto interval = moment ? std::nullopt : interval_of(text);
   const int64_t ahead = moment && field.starts_with("timezone") ? (call.zone().to_wall(*moment) - *moment) / 1'000'000 : 0;
-  if (moment && field == "timezone") return call.give(ahead);
-  if (moment && field == "timezone_hour") return call.give(ahead / 3600);
-  if (moment && field == "timezone_minute") return call.give(ahead / 60 % 60);
+  if (const auto of_zone = moment && absolute ? offset_part(field, ahead) : std::nullopt) return call.give(*of_zone);
   if (moment && field == "julian") {  // with as many digits as numeric gives
     const MomentParts parts{*moment};
     const Decimal day{parts.days + julian_day_at_2000};
@@ -106,7 +137,7 @@ void date_part(const Call& call, std::string_view word, const std::string& text)
   if (!moment && !interval)
     return call.fail(SqlState::invalid_datetime_format, "neither a time nor an interval: \"" + text + "\"");
   const auto found = moment ? part(field, *moment) : part(field, *interval);
-  if (!found) return call.fail(SqlState::invalid_parameter_value, "unit \"" + field + "\" not recognized for this type");
+  if (!found) return call.fail(no_such_unit(field));
   *found == std::trunc(*found) ? call.give(static_cast<int64_t>(*found)) : call.give(*found);
 }
 
@@ -158,6 +189,7 @@ SqlResult<std::string> date_trunc(const Call& call, const std::string& word, con
   if (auto cut = call.count() == 2 ? truncated_as_text(word, text) : std::nullopt) return *std::move(cut);
   const std::string field = field_named(word);
   const auto no_unit = [&](const char* type) {
+    if (field == "week") return no_such_unit(field);
     return refuse(SqlState::invalid_parameter_value, "unit \"" + word + "\" not recognized for type " + type);
   };
   if (is_infinite(text)) return text;
@@ -165,7 +197,7 @@ SqlResult<std::string> date_trunc(const Call& call, const std::string& word, con
     const auto cut = truncated(field, *time);
     return cut ? SqlResult<std::string>{time_text(*cut)} : no_unit("time");
   }
-  const auto zone = call.count() > 2 ? Zone::find(call.text(2)) : call.zone();
+  const auto zone = call.count() > 2 ? zone_named(call.bytes(2)) : call.zone();
   if (!zone) return unknown_zone(call.text(2));
   const auto moment = timestamp_number(text);
   if (const auto interval = moment ? std::nullopt : interval_of(text)) {
@@ -184,6 +216,8 @@ SqlResult<std::string> date_trunc(const Call& call, const std::string& word, con
 
 /// The beginning of the stretch that a moment is in.
 SqlResult<std::string> date_bin(const Interval& length, std::string_view text, std::string_view first) {
+  if (is_infinite(text)) return std::string{text};
+  if (is_infinite(first)) return refuse(SqlState::datetime_field_overflow, "origin out of range");
   const auto moment = timestamp_number(text), origin = timestamp_number(first);
   if (!moment || !origin) return invalid_input("timestamp", moment ? first : text);
   const int64_t step = length.days * day_microseconds + length.microseconds;
@@ -198,29 +232,42 @@ SqlResult<std::string> date_bin(const Interval& length, std::string_view text, s
 
 bool is_finite(std::string_view moment) { return !is_infinite(moment); }
 
-/// (a, b) OVERLAPS (c, d): each a beginning, and an end or a length; in any order.
+/// An end of a period of OVERLAPS. `start`: the other one, if this may be a length. nullopt: it is none.
+std::optional<int64_t> end_of_period(const Call& call, int i, std::optional<int64_t> start) {
+  std::string_view text = call.bytes(i);
+  if (is_infinite(text)) return text.starts_with('-') ? INT64_MIN : INT64_MAX;
+  if (text.ends_with(" span")) text.remove_suffix(std::string_view{" span"}.size());  // 01:00:00 may be a time of day, too
+  else if (const auto time = time_number(text)) return time;
+  else if (const auto zoned = ZonedTime::of(text))
+    return zoned->in_utc() * 1'000'000 - zoned->ahead;  // zones order equal instants
+  else if (const auto moment = timestamp_number(text))
+    return has_zone(text) || !has_zone(call.bytes(i ^ 2)) ? *moment : call.zone().to_moment(*moment);
+  const auto length = start ? interval_of(text) : std::nullopt;
+  if (!length) return std::nullopt;
+  const std::string_view first = call.bytes(i - 1);
+  if (is_infinite(first)) return start;
+  if (time_number(first)) return clock_at(*start + clock_at(length->microseconds));  // the clock goes round
+  return has_zone(first) ? moved_in_zone(*start, *length, call.zone()) : moved(*start, *length);
+}
+
+/// (a, b) OVERLAPS (c, d): each a beginning, and an end or a length; in any order. One NULL in a period is an unknown end.
 void overlaps(const Call& call) {
-  std::array<int64_t, 4> at{};
+  std::array<std::optional<int64_t>, 4> at{};
   for (int i = 0; i < 4; ++i) {
-    std::string text = call.text(i);
-    const bool told = text.ends_with(" span");  // 01:00:00 may be a time of day, too
-    if (told) text.resize(text.size() - std::string_view{" span"}.size());
-    const auto time = told ? std::nullopt : time_number(text);
-    const auto moment = time || told ? time : wall_time(call, text);
-    const auto length = moment || i % 2 == 0 ? std::nullopt : interval_of(text);
-    auto end = length ? moved(at[static_cast<size_t>(i) - 1], *length) : moment;
-    if (length && end && time_number(call.text(i - 1))) end = clock_at(*end);  // the clock goes round
-    if (!end) return call.fail(invalid_input("timestamp", text));
-    at[static_cast<size_t>(i)] = *end;
+    if (call.null(i) || (i % 2 == 1 && call.null(i - 1) && call.bytes(i).ends_with(" span"))) continue;
+    at[i] = end_of_period(call, i, i % 2 == 1 ? at[i - 1] : std::nullopt);
+    if (!at[i]) return call.fail(invalid_input("timestamp", call.bytes(i)));
   }
-  if (at[0] > at[1]) std::swap(at[0], at[1]);
-  if (at[2] > at[3]) std::swap(at[2], at[3]);
-  call.give(at[0] == at[2] || (at[0] > at[2] ? at[0] < at[3] : at[2] < at[1]));
+  for (const size_t i : {0, 2})
+    if (!at[i] || (at[i + 1] && at[i] > at[i + 1])) std::swap(at[i], at[i + 1]);
+  if (!at[0] || !at[2]) return;
+  if (at[0] != at[2] && (at[0] > at[2] ? at[0] < at[3] : at[2] < at[1])) call.give(true);
+  else if (at[1] && at[3]) call.give(at[0] == at[2]);
 }
 
 /// to_char(x, pattern) of what is no number. A date is of the session's midnight.
 void to_char(const Call& call, std::string_view text, std::string_view format) {
-  if (format.empty()) return;
+  if (format.empty() || is_infinite(text)) return;
   const auto written = timestamp_number(text);
   if (const auto interval = written ? std::nullopt : interval_of(text)) return call.give(interval_by_pattern(*interval, format));
   if (!written)
@@ -262,6 +309,8 @@ void moment_sum(const Call& call) {
   Operand a{call, 0}, b{call, 1};
   if (!minus && (b.moment || is_infinite(b.text))) std::swap(a, b);
   if (is_infinite(a.text) && (b.number || b.interval)) return call.give(a.text);
+  if (is_infinite(a.text) || is_infinite(b.text))
+    return call.fail(SqlState::datetime_field_overflow, "cannot subtract infinite dates or timestamps");
   if (a.number && b.number)  // days between dates, and more
     return call.give(static_cast<uint64_t>(*a.number) + static_cast<uint64_t>(minus ? -*b.number : *b.number));
   if (b.interval && minus) b.interval = times(*b.interval, -1);
@@ -271,12 +320,7 @@ void moment_sum(const Call& call) {
         or_refusal(date_text(*a.moment / day_microseconds + days), SqlState::datetime_field_overflow, "date out of range"));
   }
   if (a.moment && b.interval && !has_zone(a.text)) return call.give(moment_text(moved(*a.moment, *b.interval), false));
-  if (a.moment && b.interval) {  // days and months are the session's: one may have 23 hours
-    const Interval days{b.interval->months, b.interval->days, 0};
-    auto day = moved(call.zone().to_wall(*a.moment), days);
-    if (day) day = days == Interval{} ? *a.moment : call.zone().to_moment(*day);
-    return call.give(moment_text(day ? moved(*day, {0, 0, b.interval->microseconds}) : day, true));
-  }
+  if (a.moment && b.interval) return call.give(moment_text(moved_in_zone(*a.moment, *b.interval, call.zone()), true));
   if (a.date && b.date && minus) return call.give(*a.moment / day_microseconds - *b.moment / day_microseconds);
   if (a.moment && b.moment && minus) {
     const auto absolute = [&](const Operand& one, const Operand& other) {  // what has no zone is told by the session's clocks
@@ -308,6 +352,8 @@ SqlResult<Interval> interval_quotient(const Interval& interval, double divisor) 
 
 /// age(a, b): years, months and days as a calendar counts them, from the earlier one on.
 void age(const Call& call) {
+  if (is_infinite(call.bytes(0)) || is_infinite(call.bytes(1)))
+    return call.fail(refuse("0A000", "age() of an infinite timestamp is not supported"));
   const auto a = wall_time(call, call.text(0));
   const auto b =
       call.count() > 1 ? wall_time(call, call.text(1)) : day_of(call.zone().to_wall(call.beginning())) * day_microseconds;
@@ -329,6 +375,8 @@ Interval justify(Interval out) {
     if (out.months > 0 && rest < 0) out.days += 30, --out.months;
     else if (out.months < 0 && rest > 0) out.days -= 30, ++out.months;
   }
+  if (!hours && out.months > 0 && out.days < 0) out.days += 30, --out.months;
+  if (!hours && out.months < 0 && out.days > 0) out.days -= 30, ++out.months;
   if (hours && out.days > 0 && out.microseconds < 0) out.microseconds += day_microseconds, --out.days;
   if (hours && out.days < 0 && out.microseconds > 0) out.microseconds -= day_microseconds, ++out.days;
   return out;
@@ -361,23 +409,24 @@ SqlResult<std::string> make_time(uint64_t hour, uint64_t minute, double seconds)
 }
 /// +02:00 is east of Greenwich here, and not west as in the name of a zone.
 std::optional<Zone> zone_as_in_literals(const std::string& name) {
-  if (!name.starts_with('+') && !name.starts_with('-')) return Zone::find(name);
+  if (!name.empty() && sql::is_digit(name.front())) return std::nullopt;
+  if (!name.starts_with('+') && !name.starts_with('-')) return zone_named(name);
   const auto moment = take_value("2000-01-01 00:00:00" + name, oid::timestamptz, Format::text);
   const auto since = moment ? timestamp_number(std::get<std::string>(*moment)) : std::nullopt;
-  return since ? Zone::find(fmt::format("interval {} seconds", -*since / 1'000'000)) : std::nullopt;
+  return since ? std::optional{Zone::fixed(static_cast<int32_t>(-*since / 1'000'000))} : std::nullopt;
 }
 template <bool zoned>
 SqlResult<std::string> make_timestamp(const Call& call, int64_t year, int64_t month, int64_t day, uint64_t hour, uint64_t minute,
                                       double seconds) {
   const auto number = day_made_of(year, month, day);
-  if (!number || hour > 23 || minute > 59 || !(seconds >= 0 && seconds < 60))
+  if (!number || !make_time(hour, minute, seconds))
     return refuse(SqlState::datetime_field_overflow, "date/time field value out of range");
   const int64_t wall = *number * day_microseconds + time_made_of(hour, minute, seconds);
   const auto zone = call.count() > 6 ? zone_as_in_literals(call.text(6)) : call.zone();
   return zone ? moment_text(zoned ? zone->to_moment(wall) : wall, zoned) : unknown_zone(call.text(6));
 }
 
-Interval to_interval(const Interval& read) { return read; }
+auto to_interval(const Call& call, std::string_view text) { return take_interval(text, -1, call.zone().styles()); }
 
 /// For kernels: 0 gives the months, 1 the days, 2 the microseconds, and 3 the length in microseconds, by which intervals compare.
 SqlResult<int64_t> stored_interval_part(const Call& call, const Interval& interval, int64_t which) {
@@ -409,7 +458,7 @@ SqlResult<std::string> at_time_zone(const Call& call, const std::string& text, c
   if (is_infinite(text)) return text;
   const auto moment = timestamp_number(text);
   if (!moment) return invalid_input("timestamp", text);
-  const auto zone = Zone::find(name);
+  const auto zone = zone_named(name);
   if (!zone) return unknown_zone(name);
   if (date_number(text)) return moment_text(zone->to_wall(call.zone().to_moment(*moment)), false);
   const bool absolute =
@@ -417,6 +466,32 @@ SqlResult<std::string> at_time_zone(const Call& call, const std::string& text, c
   return moment_text(absolute ? zone->to_wall(*moment) : zone->to_moment(*moment), !absolute);
 }
 auto in_zone(const Call& call, const std::string& name, const std::string& text) { return at_time_zone(call, text, name); }
+
+// Times with a zone.
+
+SqlResult<double> zoned_time_part(std::string_view word, const ZonedTime& zoned) {
+  const std::string field = field_named(word);
+  if (field == "epoch") return static_cast<double>(zoned.time) / 1e6 - zoned.ahead;
+  if (const auto of_zone = offset_part(field, zoned.ahead)) return static_cast<double>(*of_zone);
+  if (const auto of_clock = clock_part(field, zoned.time)) return *of_clock;
+  return no_such_unit(field);
+}
+ZonedTime moved_zoned_time(const ZonedTime& zoned, const Interval& by, bool back) {
+  return {clock_at(zoned.time + (back ? -1 : 1) * clock_at(by.microseconds)), zoned.ahead};
+}
+SqlResult<std::string> zoned_time_on(std::string_view date, const ZonedTime& zoned) {
+  if (is_infinite(date)) return std::string{date};
+  const auto day = date_number(date);
+  return day ? moment_text(*day * day_microseconds + zoned.in_utc(), true) : invalid_input("date", date);
+}
+/// By the offset that the zone has now.
+SqlResult<ZonedTime> zoned_time_in(const Call& call, const std::string& name, const ZonedTime& zoned) {
+  const auto zone = zone_named(name);
+  if (!zone) return unknown_zone(name);
+  const int64_t present = call.beginning(), ahead = zone->to_wall(present) - present;
+  if (std::abs(ahead) >= 16 * 3'600'000'000) return refuse("22009", "time zone displacement out of range");
+  return ZonedTime{clock_at(zoned.in_utc() + ahead), static_cast<int32_t>(ahead / 1'000'000)};
+}
 
 // Casts: of values, which are in the form of datetime.hpp, and of texts as they are written.
 
@@ -437,6 +512,11 @@ SqlResult<std::string> cast_moment(const Call& call, std::string_view text) {
                     "timestamp out of range");
 }
 
+template <uint32_t type>
+void cast_to_time(const Call& call, std::string_view text) {
+  if (!is_infinite(text)) call.give(cast_moment<type>(call, text));
+}
+
 /// pg_moment(x, other): x as the type that both have, of which dates are moments with a zone.
 SqlResult<std::string> moment_among(const Call& call, std::string_view text) {
   const std::string_view other = call.bytes(1);
@@ -451,13 +531,20 @@ std::string cut_zone(const Call& call, const std::string& text) {
 
 }  // namespace
 
+constinit const FunctionList zoned_time_functions{
+    Function{"pg_timetz_part", strict<zoned_time_part>},
+    Function{"pg_timetz_moved", 3, strict<moved_zoned_time>},
+    Function{"pg_timetz_on", strict<zoned_time_on>},
+    Function{"pg_timetz_in", strict<zoned_time_in>}.needing(Needs::moment),
+};
+
 constinit const FunctionList time_functions{
     Function{"timezone", 2, strict<in_zone>},
     Function{"pg_interval_divide", strict<interval_quotient>},
     Function{"pg_date", entry<cast_moment<oid::date>>}.steadily().in_batches(
         kernels::with<kernels::cast_moment, kernels::Form::date>),
-    Function{"pg_time", 1, entry<cast_moment<oid::time>>}.steadily(),
-    Function{"pg_timetz", 1, entry<cast_moment<oid::timetz>>}.steadily(),
+    Function{"pg_time", 1, entry<cast_to_time<oid::time>>}.steadily(),
+    Function{"pg_timetz", 1, entry<cast_to_time<oid::timetz>>}.steadily(),
     Function{"pg_timestamp", 1, entry<cast_moment<oid::timestamp>>}.steadily().in_batches(
         kernels::with<kernels::cast_moment, kernels::Form::timestamp>),
     Function{"pg_timestamptz", 1, entry<cast_moment<oid::timestamptz>>}.steadily().in_batches(
@@ -480,7 +567,7 @@ constinit const FunctionList time_functions{
     Function{"date_trunc", 2, entry<date_trunc>}.in_batches(kernels::date_trunc),
     Function{"date_trunc", 3, strict<date_trunc>},
     Function{"date_bin", strict<date_bin>},
-    Function{"pg_overlaps", strict<overlaps>},
+    Function{"pg_overlaps", entry<overlaps>},
     Function{"isfinite", strict<is_finite>},
     Function{"make_time", strict<make_time>},
     Function{"to_char", entry<to_char>}.in_batches(kernels::to_char),

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "pg/function/aggregate.hpp"
-#include "pg/type/collation.hpp"
 
 namespace ddb::pg::kernels {
 
@@ -23,7 +22,7 @@ KernelBody* kernel_of_function(std::string_view name) {
 
 sql::report::CollationKernel kernel_of_collation(std::string_view name) {
   if (name == "pg_interval") return {.key = interval_length, .value = duration_of_length};
-  return {.equals_by_bytes = name.starts_with("pg_enum_") || !language_collation(name).empty()};
+  return {.equals_by_bytes = name.starts_with("pg_enum_") || sql::has_byte_equality(name)};
 }
 
 /// The argument at `place`, if it is a constant from `least` to `most`.

@@ -173,7 +173,12 @@ class Reader {
       while (at_ < last() && !is_any({":", ":=", "=", "DEFAULT", "NOT", "COLLATE", ";"})) ++at_;
       out.type = cut(type, at_);
       expect(!out.type.empty());
-      if (accept("COLLATE")) (void)target();
+      if (accept("COLLATE")) {
+        for (size_t i = type; i < at_; ++i)
+          if (at(i) == "%") fail("0A000", "COLLATE after %TYPE is not supported; name the type");
+        (void)target();
+        out.type = cut(type, at_);
+      }
       if (out.not_null = accept("NOT"); out.not_null) expect(accept("NULL"));
       if (accept_assignment() || accept("DEFAULT")) out.value = expression();
       if (out.not_null && out.value.empty())

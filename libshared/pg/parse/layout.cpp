@@ -57,6 +57,8 @@ CommandLayout CommandLayout::of(const SourceText& source) {
   const Tokens& tokens = source.tokens();
   const size_t last = source.token_at(source.end()) - 1, with = last - (tokens.is(last - 1, "NO") ? 2 : 1);
   if (is_relation && tokens.is(with, "WITH") && tokens.is(last, "DATA")) out.query.end = tokens[with].offset;
+  if (is_relation && tokens.is(last - 1, "CHECK") && tokens.is(last, "OPTION"))
+    out.query.end = tokens[last - (tokens.is(last - 2, "WITH") ? 2 : 3)].offset;
   return out;
 }
 
@@ -114,6 +116,22 @@ RuleLayout RuleLayout::of(const SourceText& source) {
   out.action = {cursor.offset(), source.end()};
   const bool is_list = SourceCursor{cursor}.take().end == source.end() && cursor.accept({"("});
   if (!cursor.is({"NOTHING"})) out.steps = take_steps(cursor, source.end() - (is_list ? 1 : 0));
+  return out;
+}
+
+BodyLayout BodyLayout::of(const SourceText& source, const Node& body) {
+  const Tokens& tokens = source.tokens();
+  SourceCursor cursor{source, CommandLayout::of(source).object.end};
+  const bool is_block = !body.is("ReturnStmt");
+  while (is_block && cursor.more() && !(cursor.is({"BEGIN"}) && cursor.is({"ATOMIC"}, 1))) cursor.take();
+  BodyLayout out{is_block ? cursor.offset() : tokens[source.token_at(source.begin_of(body)) - 1].offset};
+  SourceCursor steps{source, out.begin};
+  steps.accept_all({"BEGIN", "ATOMIC"});
+  for (const Extent step : take_steps(steps, is_block ? tokens[source.token_at(source.end()) - 1].offset : source.end())) {
+    SourceCursor first{source, step.begin};
+    out.script.append(out.script.empty() ? "" : ";\n").append(first.accept({"RETURN"}) ? "SELECT " : "");
+    out.script.append(source.text({first.offset(), step.end}));
+  }
   return out;
 }
 

@@ -67,6 +67,15 @@ struct RuleLayout {
   static RuleLayout of(const SourceText& source);
 };
 
+/// The body of a routine in the standard's form: RETURN value, or BEGIN ATOMIC ... END.
+struct BodyLayout {
+  size_t begin = 0;
+  std::string script = {};  // its statements, with SELECT for RETURN
+
+  /// `body`: the sql_body of the CreateFunctionStmt.
+  static BodyLayout of(const SourceText& source, const Node& body);
+};
+
 /// What stands between ON and TO in GRANT, or between ON and FROM in REVOKE.
 Extent granted_objects(const SourceText& source);
 /// The statements within CREATE SCHEMA.

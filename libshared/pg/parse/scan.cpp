@@ -49,7 +49,7 @@ bool opens_array(std::string_view text, const Tokens& tokens, size_t at, bool in
   if (before.kind == TokenKind::word && sql::equal_nocase(word, "ARRAY")) return true;
   if (inside && (word == "[" || word == ",")) return true;
   const bool operand = before.kind == TokenKind::word || before.kind == TokenKind::quoted || word == ")" || word == "]";
-  return operand && before.end() == at;
+  return operand && (before.end() == at || text.substr(at).starts_with("[]"));
 }
 
 /// The token at `at`, where space has been skipped, if it is one that only PostgreSQL has; size zero: it is not.

@@ -1,8 +1,11 @@
 #include "pg/protocol/copy.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <charconv>
 
+#include "pg/define/names.hpp"
 #include "pg/type/cut.hpp"
 
 namespace ddb::pg {
@@ -27,6 +30,25 @@ char escaped(std::string_view text, size_t& at) {
 }
 
 }  // namespace
+
+SqlResult<void> check_forced(const CopyCommand& options, const std::vector<std::string>& columns) {
+  for (const auto* const names : {&options.force_quote, &options.force_not_null, &options.force_null})
+    for (const std::string& name : *names)
+      if (!is_named(columns, name)) return refuse("42P10", fmt::format("forced column \"{}\" not referenced by COPY", name));
+  return {};
+}
+
+SqlResult<void> CopyReader::expect(std::vector<std::string> columns) {
+  columns_ = std::move(columns);
+  return check_forced(options_, columns_);
+}
+
+/// Of the next field in CSV, which has the text of NULL.
+bool CopyReader::is_null_text(bool was_quoted) const {
+  if (fields_.size() >= columns_.size()) return !was_quoted;
+  const std::string& name = columns_[fields_.size()];
+  return was_quoted ? is_named(options_.force_null, name) : !is_named(options_.force_not_null, name);
+}
 
 void CopyReader::feed(std::string_view bytes) {
   if (begin_ > slack_bytes || begin_ == buffer_.size()) {
@@ -104,12 +126,16 @@ SqlResult<std::optional<CopyRow>> CopyReader::next() {
       ended_ = true;
       continue;
     }
-    if (line_ == 1 && options_.header) continue;
+    const bool is_header = line_ == 1 && options_.header;
+    if (is_header && !options_.matches_header) continue;
     unescaped_.clear();
     unescaped_.reserve(line->size());
     if (!options_.csv) cut_text(*line);
     else if (auto cut = cut_csv(*line); !cut) return std::unexpected(cut.error());
-    return fields_;
+    if (!is_header) return fields_;
+    if (!std::ranges::equal(fields_, columns_, [](const auto& field, std::string_view name) { return field == name; }))
+      return bad_row(fmt::format("the header line does not name the columns {}", fmt::join(columns_, ", ")));
+    fields_.clear();
   }
 }
 
@@ -157,12 +183,13 @@ SqlResult<void> CopyReader::cut_csv(std::string_view line) {
     }
     if (inside) return bad_row("unterminated CSV quoted field");
     const std::string_view field = std::string_view{unescaped_}.substr(from);
-    fields_.push_back(!was_quoted && field == options_.null ? std::nullopt : std::optional{field});
+    fields_.push_back(field == options_.null && is_null_text(was_quoted) ? std::nullopt : std::optional{field});
     if (at >= line.size()) return {};
   }
 }
 
-void put_copy_field(Bytes& out, const CopyCommand& options, bool first, const std::optional<std::string_view>& text) {
+void put_copy_field(Bytes& out, const CopyCommand& options, bool first, const std::optional<std::string_view>& text,
+                    bool forces_quotes) {
   if (!first) out += options.delimiter;
   if (!text) {
     out += options.null;
@@ -170,7 +197,7 @@ void put_copy_field(Bytes& out, const CopyCommand& options, bool first, const st
   }
   if (options.csv) {
     const bool special = text->find_first_of(std::string{options.delimiter, options.quote, '\n', '\r'}) != text->npos;
-    if (!special && *text != options.null && *text != "\\.") {
+    if (!forces_quotes && !special && *text != options.null && *text != "\\.") {
       out += *text;
       return;
     }

@@ -24,6 +24,8 @@ class CopyReader {
   static constexpr size_t row_bytes_max = 64 << 20;
 
   explicit CopyReader(const CopyCommand& command) : options_{command} {}
+  /// Names the fields, for HEADER MATCH and the FORCE options. Call it before the first row. 42P10.
+  SqlResult<void> expect(std::vector<std::string> columns);
   void feed(std::string_view bytes);
   /// The last line may lack its newline.
   void finish() { finished_ = true; }
@@ -36,8 +38,10 @@ class CopyReader {
   SqlResult<std::optional<CopyRow>> binary_row();
   void cut_text(std::string_view line);
   SqlResult<void> cut_csv(std::string_view line);
+  bool is_null_text(bool was_quoted) const;
 
   const CopyCommand& options_;
+  std::vector<std::string> columns_;
   std::string buffer_;
   std::vector<std::optional<std::string_view>> fields_;  // of the last row: in buffer_, or in unescaped_
   std::string unescaped_;                                // has room for the whole line, so it does not move
@@ -54,7 +58,11 @@ inline Encoding encoding_of(const CopyCommand& command, const Encoding& clients)
   return command.encoding.empty() ? clients : Encoding::named(command.encoding).value_or(Encoding{});
 }
 
+/// 42P10: a FORCE option names another column than these.
+SqlResult<void> check_forced(const CopyCommand& options, const std::vector<std::string>& columns);
+
 /// Appends one field, its delimiter before it unless it is the first.
-void put_copy_field(Bytes& out, const CopyCommand& options, bool first, const std::optional<std::string_view>& text);
+void put_copy_field(Bytes& out, const CopyCommand& options, bool first, const std::optional<std::string_view>& text,
+                    bool forces_quotes = false);
 
 }  // namespace ddb::pg

@@ -8,8 +8,11 @@
 
 #include "base/assert.hpp"
 #include "base/cause.hpp"
+#include "pg/define/create_view.hpp"
 #include "pg/protocol/binary_records.hpp"
+#include "pg/type/namespaces.hpp"
 #include "pg/type/numbers.hpp"
+#include "pg/type/styled_text.hpp"
 #include "pg/type/values.hpp"
 #include "sql/schema_text/typed_table.hpp"
 #include "sql/write/with_parts.hpp"
@@ -52,11 +55,37 @@ std::string insert_text(const std::string& table, const std::vector<std::string>
 
 }  // namespace
 
+/// The table, or one with the columns of a view that has a trigger.
+SqlResult<sql::Table> CopyIn::target_of(const CopyCommand& command, const sql::Schema& schema) {
+  if (find_query(schema, command.table) != nullptr) return refuse("42809", "cannot copy to materialized view \"" + command.table + "\"");
+  if (const sql::Table* const table = schema.find_table(command.table)) return *table;
+  if (schema.find_view(command.table) == nullptr) return refuse("42P01", "relation \"" + command.table + "\" does not exist");
+  if (std::ranges::none_of(schema.triggers_of(command.table), [](const sql::Trigger* one) { return trigger_command(*one).has_value(); }))
+    return refuse("42809", "cannot copy to view \"" + command.table + "\"", "give it a trigger INSTEAD OF INSERT");
+  const Reading reading = planner_.reading_of(schema);
+  return define::caught([&] { return define::shape_of(define::Text{reading}, "TABLE " + bound_name(schema, command.table)); });
+}
+
+SqlResult<bool> CopyIn::passes_filter(CopyRow fields) {
+  std::vector<sql::Parameter> texts;
+  for (const std::string& name : copy_->command.filter_columns) {
+    sql::Parameter& text = texts.emplace_back();
+    for (size_t i = 0; i < fields.size(); ++i)
+      if (fields[i] && sql::same_name(copy_->columns[i], name)) text.value = std::string{*fields[i]};
+  }
+  ReturnedRows found;
+  const auto next = copy_->has_triggers && !copy_->command.freeze ? sql::NextPart::batch : sql::NextPart::none;
+  const auto ran = define::unplaced(executor_.execute_sql(*copy_->filter, texts, found, {.next_part = next}));
+  return ran ? SqlResult<bool>{!found.kept.rows.empty()} : std::unexpected(ran.error());
+}
+
 SqlResult<void> CopyIn::begin(const Statement& statement, const CopyCommand& command, bool last) {
   if (state_.settings.parsed().read_only) return refuse("25006", "cannot execute COPY FROM in a read-only transaction");
   const auto schema = schemas_.with_temporaries();
-  const sql::Table* table = schema->find_table(command.table);
-  if (table == nullptr) return refuse("42P01", "relation \"" + command.table + "\" does not exist");
+  const auto table = target_of(command, *schema);
+  if (!table) return std::unexpected(table.error());
+  const auto filter = command.filter.empty() ? nullptr : define::unplaced(planner_.read(command.filter));
+  if (!filter) return std::unexpected(filter.error());
   auto columns = copied_columns(*table, command.columns);
   if (!columns) return std::unexpected(columns.error());
   if (auto readied = transaction_.ready_session(); !readied) return readied;
@@ -74,6 +103,8 @@ SqlResult<void> CopyIn::begin(const Statement& statement, const CopyCommand& com
     const bool needs_check = is_enumeration(scalar) || is_composite(scalar) || (element != oid::unknown && sql::is_typed(*table));
     copy_->checks.push_back(needs_check ? sql::conversion_to(column->type, schema.get()) : sql::Conversion{});
   }
+  copy_->filter = *filter;
+  if (auto named = copy_->reader.expect(copy_->columns); !named) return copy_.reset(), named;
   const bool is_strict = state_.settings.get("ddb.strict") == "on";
   for (const sql::Column* column : *columns)
     copy_->filled.push_back(column->id == table->rowid_alias ? is_strict : column->not_null && column->default_sql.empty());
@@ -130,21 +161,27 @@ SqlResult<void> CopyIn::copy_rows() {
     const size_t width = copy.columns.size();
     if (fields.size() < width) return at_line(refuse("22P04", "missing data for column \"" + copy.columns[fields.size()] + "\"").error());
     if (fields.size() > width) return at_line(refuse(SqlState::bad_copy_file_format, "extra data after last expected column").error());
+    const auto passes = copy.filter ? passes_filter(fields) : true;
+    if (!passes) return at_line(passes.error());
     for (size_t i = 0; i < width; ++i) {
       sql::Parameter& parameter = copy.values.emplace_back();
-      if (!fields[i] && copy.filled[i])  // as SQLite says it, from which the client's words are made
+      if (!fields[i] && copy.filled[i] && *passes)  // as SQLite says it, from which the client's words are made
         return at_line(refuse("23502", "NOT NULL constraint failed: " + copy.command.table + "." + copy.columns[i]).error());
       if (!fields[i]) continue;
       const Format format = copy.command.binary ? Format::binary : Format::text;
       auto value = copy.declared[i].exact ? take_digits(*fields[i], format)
                    : copy.command.binary && has_records(copy.types[i]) ? take_records(*fields[i], copy.types[i], *copy.schema)
-                   : copy.types[i] == oid::interval ? take_fitted(*fields[i], copy.declared[i], format) : take_value(*fields[i], copy.types[i], format, state_.settings.zone());
+                   : copy.types[i] == oid::interval ? take_fitted(*fields[i], copy.declared[i], format, state_.settings.zone()) : take_value(*fields[i], copy.types[i], format, state_.settings.zone());
+      if (value && copy.types[i] == oid::name && state_.settings.parsed().strict) value = name_of_text(*fields[i]);
+      if (value && !copy.command.binary && has_records(copy.types[i]))
+        value = with_stored_times(std::get<std::string>(*value), copy.types[i], *copy.schema, state_.settings.zone());
       if (value) value = fitted(*std::move(value), copy.declared[i]);
       if (value && copy.checks[i]) value = copy.checks[i](codec::to_view(*value));
       if (!value) return at_line(value.error());
       parameter.value = *std::move(value);
     }
-    if (++copy.waiting < copy.batch_rows) continue;
+    if (!*passes) copy.values.resize(copy.values.size() - width);
+    if (!*passes || ++copy.waiting < copy.batch_rows) continue;
     if (auto inserted = insert_copied(false); !inserted) return inserted;
   }
 }

@@ -22,6 +22,7 @@ struct CopyInUses {
   TriggerSwitches& switches_;
   ErrorReports& errors_;
   Monitor& monitor_;
+  Planner& planner_;
   Executor& executor_;
   Output& output_;
 };
@@ -49,6 +50,7 @@ class CopyIn : private CopyInUses {
     Encoding encoding = {};
     std::string unread = {};  // in it: a line that has not come as a whole
     std::vector<std::string> columns;
+    std::shared_ptr<Statement> filter;  // nullptr: there is no WHERE
     std::vector<uint32_t> types;
     std::vector<DeclaredType> declared;  // with their lengths
     std::shared_ptr<const sql::Schema> schema;
@@ -65,6 +67,8 @@ class CopyIn : private CopyInUses {
   };
 
   SqlResult<void> read_copied(BytesView bytes, bool all);
+  SqlResult<sql::Table> target_of(const CopyCommand& command, const sql::Schema& schema);
+  SqlResult<bool> passes_filter(CopyRow fields);
   SqlResult<void> copy_rows();
   SqlResult<void> insert_copied(bool is_last);
   SqlResult<void> finish();

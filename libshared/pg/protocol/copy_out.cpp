@@ -4,7 +4,10 @@
 
 #include <utility>
 
+#include "pg/define/names.hpp"
 #include "pg/define/refusals.hpp"
+#include "pg/execute/statement_traits.hpp"
+#include "pg/execute/unpopulated.hpp"
 #include "pg/protocol/copy.hpp"
 #include "pg/protocol/rows.hpp"
 #include "pg/session/shown_value.hpp"
@@ -46,7 +49,8 @@ class CopyRows final : public Receiver {
     for (size_t i = 0; i < values.size(); ++i) {
       Bytes text;
       if (!codec::is_null(values[i])) put_field(text, fields_[i], values[i], settings_);
-      put_copy_field(line, command_, i == 0, codec::is_null(values[i]) ? std::nullopt : std::optional<std::string_view>{text});
+      put_copy_field(line, command_, i == 0, codec::is_null(values[i]) ? std::nullopt : std::optional<std::string_view>{text},
+                     command_.quotes_all || is_named(command_.force_quote, fields_[i].name));
     }
     if (auto encoded = encode(line, 0, encoding_); !encoded) return encoded;
     return put_copy_data(output_.bytes(), line + '\n'), SqlResult<void>{};
@@ -74,7 +78,7 @@ class CopyRows final : public Receiver {
 
 }  // namespace
 
-Tag copy_out(const CopyCommand& command, const Settings& settings, Planner& planner, Locking& locking, sql::Session& session,
+Tag copy_out(const CopyCommand& command, const Settings& settings, Planner& planner, Performer& performer, sql::Session& session,
              Output& output, bool alone) {
   std::string names;
   for (const auto& column : command.columns) names += (names.empty() ? "" : ", ") + sql::quote_name(column);
@@ -84,7 +88,12 @@ Tag copy_out(const CopyCommand& command, const Settings& settings, Planner& plan
       define::must(command.query.empty() ? planner.read(all) : planner.inner_query(command.query, command.query_offset));
   CopyRows rows{settings, output, command, *query, session};
   define::must(planner.add_functions_for(query->sql()));
-  if (query->locks()) define::must(locking.run(*query, {}, rows, alone));
+  std::vector<std::string> columns;
+  for (const NamedKind& column : query->written.columns) columns.push_back(column.name);
+  if (!columns.empty()) define::must(check_forced(command, columns));
+  if (settings.parsed().strict) define::must(check_populated(query->sql(), *session.present_schema()));
+  if (writes(*query)) define::must(performer.ready_to_run(*query));
+  if (query->locks() || writes(*query)) define::must(define::unplaced(performer.perform(*query, {}, rows, alone)));
   else define::must(define::unplaced(session.execute(query->sql(), {}, rows)));
   if (command.binary) put_copy_data(output.bytes(), "\xff\xff");
   put_plain(output.bytes(), 'c');

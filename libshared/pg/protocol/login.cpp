@@ -12,6 +12,7 @@
 #include "sql/access/scopes.hpp"
 #include "sql/catalog/session_defaults.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -150,6 +151,7 @@ void Login::welcome(uint64_t role) {
   const sql::Rights rights = sql::Rights::of_session(state_.roles().get(), state_.surroundings.schema()->access, role);
   if (const auto may = sql::check_connect(rights, state_.environment.database); !may) return turn_away(may.error());
   monitor_.open_account();
+  state_.settings.initialize("ddb.client_address", state_.login.address);
   state_.settings.initialize("session_authorization", state_.environment.user);
   if (!is_superuser(state_.environment)) state_.settings.initialize("is_superuser", "off");
   put_authentication_ok(output_.bytes());
@@ -199,6 +201,8 @@ SqlResult<bool> Login::connect_to(const std::string& name) {
     state_.surroundings.locks = std::move(connected->locks);
     state_.locks = AdvisoryLocks{state_.surroundings.locks, state_.surroundings.process};
   }
+  if (const auto schema = state_.surroundings.schema(); const auto* const locale = default_collation(*schema))
+    state_.settings.initialize("lc_collate", locale->lc_collate), state_.settings.initialize("lc_ctype", locale->lc_ctype);
   return connected->is_new;
 }
 

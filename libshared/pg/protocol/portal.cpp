@@ -5,6 +5,7 @@
 
 #include "base/assert.hpp"
 #include "base/cause.hpp"
+#include "codec/row.hpp"
 #include "pg/session/error_reports.hpp"
 
 namespace ddb::pg {
@@ -16,6 +17,7 @@ const std::vector<Field>& Portal::fields() const {
 
 /// A client reads rows by what it was told of them when it prepared the statement: drivers prepare it again after this error.
 Result<void> PortalRows::columns(std::span<const sql::ColumnInfo> columns) {
+  columns = columns.first(columns.size() - key_size());
   const auto& told = portal_.statement->columns;
   const auto same = [](const sql::ColumnInfo& a, const sql::ColumnInfo& b) {
     return a.name == b.name && a.declared_type == b.declared_type;
@@ -62,18 +64,21 @@ Result<void> PortalRows::stop(SqlError refusal) {
 }
 
 Result<void> PortalRows::row(std::span<const sql::ValueView> values) {
+  const auto key = values.last(key_size());
+  values = values.first(values.size() - key.size());
   if (settles_) settle(values);
   DDB_ASSERT(sent_ <= rows_max_);
-  const bool hold = sent_ == rows_max_;
+  const bool holds = sent_ == rows_max_;
   Bytes held;
-  Bytes& out = hold ? held : output_.bytes();
+  Bytes& out = holds ? held : output_.bytes();
   const size_t before = out.size();
   if (auto put = put_row(out, portal_.fields(), values, state_.settings); !put) {
     out.resize(before);
     return stop(put.error());
   }
-  if (hold) {
-    auto kept = portal_.held.push({{}, held});
+  if (holds) {
+    to_hold_ -= std::min<uint64_t>(to_hold_, 1);
+    auto kept = portal_.held.push({key.empty() ? Bytes{} : codec::encode_row(0, key), held});
     return kept ? kept : stop({kept.error(), "53100", {}});
   }
   ++sent_;
@@ -95,6 +100,12 @@ SqlResult<uint64_t> PortalRows::go_on(uint64_t more) {
   if (waits_) connection_->go_on();
   if (error_) return std::unexpected(*error_);
   return sent_ - before;
+}
+
+SqlResult<void> PortalRows::hold(uint64_t more) {
+  to_hold_ = more;
+  const auto done = go_on(0);
+  return done ? SqlResult<void>{} : std::unexpected(done.error());
 }
 
 void PortalRows::finish() {

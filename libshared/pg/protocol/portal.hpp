@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "pg/execute/receiver.hpp"
+#include "pg/protocol/cursor_window.hpp"
 #include "pg/protocol/output.hpp"
 #include "pg/protocol/rows.hpp"
 #include "pg/session/sql_connection.hpp"
@@ -17,20 +18,27 @@ namespace ddb::pg {
 
 class PortalRows;
 
+/// What a portal has that DECLARE has made, or that FETCH has named.
+struct CursorState {
+  CursorWindow window;
+  std::string declaration = {};
+  bool hold = false;                      // WITH HOLD
+  std::shared_ptr<Statement> keyed = {};  // runs in place of the portal's statement; null: there is none, nor are the next two
+  std::string table = {};                 // as queries::KeyedQuery's
+  size_t key_size = 0;
+  bool awaits_commit = false;  // WITH HOLD, of a transaction that may still roll back
+};
+
 struct Portal {
   std::shared_ptr<Statement> statement;
   std::vector<sql::Parameter> parameters = {};
   Formats formats = {};
   bool describe = false;  // RowDescription is due, with the first row's types
   bool started = false;
-  bool hold = false;     // a cursor WITH HOLD
-  bool scrolls = false;  // one that may go backwards: all its rows stay in `rows`, and it is at `place`, from 1
-  std::vector<Bytes> rows = {};
-  size_t place = 0;
   std::shared_ptr<const Statement::Described> described = {};  // null: no columns so far
   sql::SpillQueue held{MemoryUse::result};                     // DataRows beyond what was asked for
   std::shared_ptr<PortalRows> later = {};                      // computes those behind them, as long as that waits
-  bool declared = false;                                       // by DECLARE: it sees what there was then
+  std::unique_ptr<CursorState> cursor = {};
   std::string tag = {};  // of a statement that changed rows, for when the last of them has gone; empty: a query
 
   const std::vector<Field>& fields() const;
@@ -44,19 +52,22 @@ class PortalRows final : public Receiver {
 
   Result<void> columns(std::span<const sql::ColumnInfo> columns) override;
   Result<void> row(std::span<const sql::ValueView> values) override;
-  bool full() override { return waits_ = !all_ && sent_ >= rows_max_; }
+  bool full() override { return waits_ = !all_ && sent_ >= rows_max_ && to_hold_ == 0; }
   void take_all() override { all_ = true; }
   void end(const SqlError* error) override;
   /// They are not all computed. Then `more` of them go out next.
   bool waits() const { return waits_; }
   /// How many have: up to `more`. Errors: of the query.
   SqlResult<uint64_t> go_on(uint64_t more);
+  /// Has up to `more` rows computed, which wait in the portal. Errors: of the query.
+  SqlResult<void> hold(uint64_t more);
   void finish() override;
   uint64_t sent() const override { return sent_; }
   void are_of(const std::shared_ptr<Statement>& statement) override { portal_.statement = statement; }
   std::optional<SqlError> take_refusal() override { return std::exchange(refusal_, {}); }
 
  private:
+  size_t key_size() const { return portal_.cursor ? portal_.cursor->key_size : 0; }
   void settle(std::span<const sql::ValueView> first_row);
   Result<void> stop(SqlError refusal);
 
@@ -66,6 +77,7 @@ class PortalRows final : public Receiver {
   Portal& portal_;
   uint64_t rows_max_;
   uint64_t sent_ = 0;
+  uint64_t to_hold_ = 0;
   bool settles_ = false;                                 // there are columns whose types are not settled yet
   std::optional<std::vector<sql::ColumnInfo>> columns_;  // these; nullopt: the statement's own
   std::optional<SqlError> refusal_;

@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include "base/assert.hpp"
+#include "codec/row.hpp"
 #include "pg/define/refusals.hpp"
 #include "pg/execute/statement_traits.hpp"
+#include "pg/query/bind/cursor_rows.hpp"
 
 namespace ddb::pg {
 
@@ -18,8 +20,7 @@ SqlResult<Portal*> Portals::find(const std::string& name) {
 }
 
 SqlResult<Portal*> Portals::adopt(const std::string& name, const routines::OpenCursor& cursor) {
-  Portal portal{.statement = Statement::of_sql(cursor.statement->sql(), *cursor.rows.columns), .started = true, .scrolls = true};
-  portal.place = static_cast<size_t>(cursor.place);
+  Portal portal{.statement = Statement::of_sql(cursor.statement->sql(), *cursor.rows.columns), .started = true};
   std::vector<sql::ColumnInfo> columns;
   for (const NamedKind& column : *cursor.rows.columns) columns.push_back({column.name, {}});
   PortalRows rows{state_, connection_, output_, portal, 0};
@@ -32,12 +33,23 @@ SqlResult<Portal*> Portals::adopt(const std::string& name, const routines::OpenC
   }
   if (!taken) return std::unexpected(rows.take_refusal().value_or(SqlError{taken.error(), "58030", {}}));
   rows.finish();
+  portal.cursor = std::make_unique<CursorState>(CursorWindow{true}, cursor.statement->text);
+  const auto placed = define::caught([&] {
+    portal.cursor->window.move(
+        {name, FetchCommand::Way::absolute, cursor.place}, [&](uint64_t more) { return next_row(portal, more); },
+        [](const auto&) {});
+  });
+  if (!placed) return std::unexpected(placed.error());
   return &portals_.try_emplace(name, std::move(portal)).first->second;
 }
 
 void Portals::end_transaction() {
   cursors_->clear();
-  if (!portals_.empty()) erase_where([](const auto& one) { return !one.second.hold; });
+  if (portals_.empty()) return;
+  erase_where([this](const auto& one) {
+    const auto& cursor = one.second.cursor;
+    return !cursor || !cursor->hold || (cursor->awaits_commit && !transaction_.is_open());
+  });
 }
 
 void Portals::erase_where(const std::function<bool(const All::value_type&)>& goes) {
@@ -49,12 +61,12 @@ void Portals::erase_where(const std::function<bool(const All::value_type&)>& goe
   }
 }
 
-SqlResult<uint64_t> Portals::send_held(Portal& portal, uint64_t most, bool passes) {
+SqlResult<uint64_t> Portals::send_held(Portal& portal, uint64_t most) {
   uint64_t sent = 0;
   for (; sent < most && !portal.held.empty() && output_.flush_batch(); ++sent) {
     const auto row = portal.held.pop();
     if (!row) return std::unexpected(SqlError{row.error(), "58030", {}});
-    if (!passes) output_.bytes() += row->value;
+    output_.bytes() += row->value;
   }
   return output_.is_open() ? SqlResult<uint64_t>{sent} : refuse("08006", "the client is gone");
 }
@@ -62,28 +74,54 @@ SqlResult<uint64_t> Portals::send_held(Portal& portal, uint64_t most, bool passe
 std::vector<Cursor> Portals::list() const {
   std::vector<Cursor> out;
   for (const auto& [name, portal] : portals_)
-    out.push_back({.name = name, .statement = portal.statement->text, .hold = portal.hold});
+    out.push_back(portal.cursor ? Cursor{name, portal.cursor->declaration, portal.cursor->hold,
+                                         portal.formats == Formats{Format::binary}, portal.cursor->window.scrolls()}
+                                : Cursor{name, portal.statement->text});
   return out;
 }
 
 SqlResult<void> Portals::hold_before(const Statement& statement) {
   for (auto& [name, portal] : portals_)
-    if (portal.declared && !portal.started && !leaves_rows(statement))
+    if (portal.cursor && !portal.started && !leaves_rows(statement))
       if (auto held = hold_rows(portal); !held) return held;
   return {};
 }
 
-Tag Portals::declare(const Statement& declaration, const DeclareCommand& command) {
+Tag Portals::declare(const Statement& declaration, const DeclareCommand& command, std::span<const sql::Parameter> parameters) {
   if (!transaction_.in_block() && !command.hold) return refuse("25P01", "DECLARE CURSOR can only be used in transaction blocks");
   if (portals_.contains(command.cursor)) return refuse("42P03", "cursor \"" + command.cursor + "\" already exists");
   const auto query = must(planner_.inner_query(command.query, declaration.text.size() - command.query.size()));
   const bool locks = query->locks() && transaction_.is_open();
-  auto statement = locks ? Statement::of(query->text, query->written) : Statement::of_sql(query->sql(), query->written.columns);
-  must(planner_.describe(*statement));
-  Portal portal{.statement = std::move(statement), .hold = command.hold, .scrolls = command.scrolls, .declared = true};
-  if (command.hold) must(hold_rows(portal));
-  portals_.try_emplace(command.cursor, std::move(portal));
-  return "DECLARE CURSOR";
+  const auto described = [&](const Statement& read) {
+    auto out = locks ? Statement::of(read.text, read.written) : Statement::of_sql(read.sql(), read.written.columns);
+    return must(planner_.describe(*out)), out;
+  };
+  Portal made{.statement = described(*query), .parameters = {parameters.begin(), parameters.end()}};
+  made.parameters.resize(std::min(parameters.size(), query->written.parameter_count));
+  if (command.binary) made.formats = {Format::binary};
+  made.cursor = std::make_unique<CursorState>(CursorWindow{command.scrolls}, declaration.text, command.hold);
+  const auto schema = state_.environment.whole_schema();
+  if (auto keyed = queries::KeyedQuery::of(command.query, *schema, planner_.reading_of(*schema).path);
+      keyed.key_size > 0 && !command.hold) {
+    made.cursor->keyed = described(*must(define::unplaced(planner_.inner_query(keyed.text, 0))));
+    made.cursor->table = std::move(keyed.table), made.cursor->key_size = keyed.key_size;
+  }
+  if (command.hold) must(hold_rows(made));
+  Portal& portal = portals_.try_emplace(command.cursor, std::move(made)).first->second;
+  portal.cursor->awaits_commit = command.hold && transaction_.is_open();
+  if (portal.cursor->awaits_commit)
+    transaction_.effects().after_commit([this, name = command.cursor] {
+      if (const auto kept = portals_.find(name); kept != portals_.end() && kept->second.cursor)
+        kept->second.cursor->awaits_commit = false;
+    });
+  // Its first row fixes the snapshot. Effects and the errors of values wait for FETCH.
+  if (portal.started || locks || query->written.effects.volatility == sql::Volatility::effects) return "DECLARE CURSOR";
+  const auto started = start_cursor(portal);
+  if (started) return "DECLARE CURSOR";
+  portal.started = false, portal.later.reset();
+  if (std::string_view{started.error().sqlstate}.starts_with("22") && portal.held.empty()) return "DECLARE CURSOR";
+  portals_.erase(command.cursor);
+  return std::unexpected(define::unplaced(started).error());
 }
 
 SqlResult<void> Portals::start(Portal& portal, PortalRows& rows) {
@@ -92,8 +130,9 @@ SqlResult<void> Portals::start(Portal& portal, PortalRows& rows) {
   const auto outcome = [&](const auto& result) {
     return result ? SqlResult<void>{} : std::unexpected(rows.take_refusal().value_or(result.error()));
   };
-  const Statement& query = *portal.statement;
-  return query.locks() ? outcome(locking_.run(query, {}, rows, false)) : outcome(executor_.execute_sql(query, {}, rows));
+  const Statement& query = portal.cursor->keyed ? *portal.cursor->keyed : *portal.statement;
+  return query.locks() ? outcome(locking_.run(query, portal.parameters, rows, false))
+                       : outcome(executor_.execute_sql(query, portal.parameters, rows));
 }
 
 /// All of a cursor's rows wait from now on.
@@ -104,73 +143,55 @@ SqlResult<void> Portals::hold_rows(Portal& portal) {
   return started;
 }
 
+/// Computes one row, and the others when they are asked for.
+SqlResult<void> Portals::start_cursor(Portal& portal) {
+  if (portal.statement->locks()) return hold_rows(portal);
+  const auto rows = portal.later = std::make_shared<PortalRows>(state_, connection_, output_, portal, 0);
+  return start(portal, *rows);
+}
+
+std::optional<CursorWindow::Row> Portals::next_row(Portal& portal, uint64_t wanted) {
+  constexpr uint64_t computed_together = 100;
+  if (portal.held.empty() && portal.later) must(portal.later->hold(std::min(wanted, computed_together)));
+  if (portal.held.empty()) return std::nullopt;
+  const auto row = portal.held.pop();
+  if (!row) define::stop(SqlError{row.error(), "58030", {}});
+  return CursorWindow::Row{Bytes{row->value}, Bytes{row->key}};
+}
+
 Tag Portals::fetch(const FetchCommand& command) {
   auto found = find(command.cursor);
   if (!found) return refuse("34000", "cursor \"" + command.cursor + "\" does not exist");
   Portal& portal = **found;
-  const bool forward = !portal.scrolls && !command.move && command.way == FetchCommand::Way::forward && command.count > 0;
-  if (!portal.started && forward && !portal.statement->locks()) {  // the others are computed when they are asked for
-    portal.describe = true;
-    const auto rows = portal.later =
-        std::make_shared<PortalRows>(state_, connection_, output_, portal, static_cast<uint64_t>(command.count));
-    must(start(portal, *rows));
-    return fmt::format("FETCH {}", rows->sent());
-  }
-  if (!portal.started) must(hold_rows(portal));
-  if (portal.later && !forward) {
-    portal.later->take_all();
-    must(portal.later->go_on(0));
-  }
-  if (portal.scrolls) return scroll(command, portal);
-  if (command.way != FetchCommand::Way::forward)
-    return refuse("55000", "cursor can only scan forward", "Declare it with SCROLL option to enable backward scan.");
+  if (!portal.cursor) portal.cursor = std::make_unique<CursorState>(CursorWindow{false}, portal.statement->text);
+  if (!portal.started) must(start_cursor(portal));
   if (!command.move) output_.tell_columns(portal.fields());
-  const auto wanted = static_cast<uint64_t>(command.count);
-  const uint64_t held = must(send_held(portal, wanted, command.move));
-  const uint64_t more = portal.later && held < wanted ? must(portal.later->go_on(wanted - held)) : 0;
-  return fmt::format("{} {}", command.move ? "MOVE" : "FETCH", held + more);
+  const auto send = [&](const CursorWindow::Row& row) {
+    if (!command.move) output_.bytes() += row.message;
+    if (!output_.flush_batch()) define::stop("08006", "the client is gone");
+  };
+  const uint64_t rows = portal.cursor->window.move(command, [&](uint64_t wanted) { return next_row(portal, wanted); }, send);
+  return fmt::format("{} {}", command.move ? "MOVE" : "FETCH", rows);
 }
 
-/// Of a cursor that has all its rows, and a place: zero before the first, one more than there are behind the last.
-Tag Portals::scroll(const FetchCommand& command, Portal& portal) {
-  using Way = FetchCommand::Way;
-  constexpr size_t scrolled_bytes_max = 64 << 20;
-  size_t bytes = 0;
-  while (!portal.held.empty()) {
-    auto row = portal.held.pop();
-    if (!row) return std::unexpected(SqlError{row.error(), "58030", {}});
-    bytes += row->value.size();
-    if (bytes > scrolled_bytes_max)
-      return refuse("54000", "the rows of a SCROLL cursor take more than 64 MB", "declare it without SCROLL, and fetch forwards");
-    portal.rows.emplace_back(row->value);
-  }
-  const auto size = static_cast<int64_t>(portal.rows.size());
-  int64_t at = static_cast<int64_t>(portal.place);
-  DDB_ASSERT(at <= size + 1);
-  int64_t shown = 0;
-  if (!command.move) output_.tell_columns(portal.fields());
-  const auto show = [&] {
-    if (at < 1 || at > size) return;
-    ++shown;
-    if (!command.move) output_.bytes() += portal.rows[static_cast<size_t>(at) - 1];
-    (void)output_.flush_batch();
+SqlResult<codec::Value> Portals::current_key(const std::string& cursor, const std::string& table, size_t part) {
+  const auto check = [&](const std::string& scanned, bool is_on_row) {
+    if (scanned != table)
+      define::stop("24000", fmt::format(R"(cursor "{}" is not a simply updatable scan of table "{}")", cursor, table));
+    if (!is_on_row) define::stop("24000", fmt::format("cursor \"{}\" is not positioned on a row", cursor));
   };
-  if (command.way == Way::absolute || command.way == Way::relative || command.count == 0) {
-    const int64_t wanted = command.count == 0 && command.way != Way::absolute ? at
-                           : command.way == Way::relative                     ? at + command.count
-                           : command.count < 0                                ? size + 1 + command.count
-                                                                              : command.count;
-    at = std::clamp(wanted, int64_t{0}, size + 1);
-    show();
-  } else {
-    const int64_t step = command.way == Way::forward ? 1 : -1;
-    for (int64_t left = command.count; left > 0 && (step > 0 ? at <= size : at > 0); --left) {
-      at += step;
-      show();
+  return define::caught([&]() -> codec::Value {
+    const auto found = portals_.find(cursor);
+    if (found == portals_.end() || !found->second.cursor) {
+      const routines::OpenCursor& open = cursors_->find(cursor);
+      check(open.table, open.place > 0 && open.place <= std::ssize(open.keys));
+      return open.keys[static_cast<size_t>(open.place) - 1].at(part);
     }
-  }
-  portal.place = static_cast<size_t>(at);
-  return fmt::format("{} {}", command.move ? "MOVE" : "FETCH", shown);
+    const CursorWindow::Row* const row = found->second.cursor->window.current();
+    codec::RowReader key;
+    check(found->second.cursor->table, row != nullptr && key.open(row->key) && part < key.cells());
+    return codec::to_owned(key.cell(static_cast<uint32_t>(part)).value_or(codec::ValueView{}));
+  });
 }
 
 Tag Portals::close(const CloseCommand& command) {

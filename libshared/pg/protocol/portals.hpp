@@ -15,7 +15,7 @@ namespace ddb::pg {
 struct PortalsUses {
   SessionState& state_;
   SqlConnection& connection_;
-  const Transaction& transaction_;
+  Transaction& transaction_;
   Planner& planner_;
   Executor& executor_;
   Locking& locking_;
@@ -48,15 +48,17 @@ class Portals : private PortalsUses {
     running_ = nullptr, erased_ = {};
     return tag;
   }
-  /// Sends up to `most` of the rows that it holds, or passes over them. Returns how many.
-  SqlResult<uint64_t> send_held(Portal& portal, uint64_t most, bool passes = false);
+  /// Sends up to `most` of the rows that it holds. Returns how many.
+  SqlResult<uint64_t> send_held(Portal& portal, uint64_t most);
   /// For pg_cursors.
   std::vector<Cursor> list() const;
+  /// As Environment::current_key.
+  SqlResult<codec::Value> current_key(const std::string& cursor, const std::string& table, size_t part);
   /// A cursor sees the rows as of its DECLARE, so those that have not started compute theirs before a statement changes any.
   SqlResult<void> hold_before(const Statement& statement);
 
   /// These may also throw their errors (define/refusals.hpp).
-  Tag declare(const Statement& declaration, const DeclareCommand& command);
+  Tag declare(const Statement& declaration, const DeclareCommand& command, std::span<const sql::Parameter> parameters);
   Tag fetch(const FetchCommand& command);
   Tag close(const CloseCommand& command);
 
@@ -66,7 +68,8 @@ class Portals : private PortalsUses {
   SqlResult<void> start(Portal& portal, PortalRows& rows);
   SqlResult<void> hold_rows(Portal& portal);
   SqlResult<Portal*> adopt(const std::string& name, const routines::OpenCursor& cursor);
-  Tag scroll(const FetchCommand& command, Portal& portal);
+  SqlResult<void> start_cursor(Portal& portal);
+  std::optional<CursorWindow::Row> next_row(Portal& portal, uint64_t wanted);
 
   routines::Cursors* cursors_ = nullptr;
   All portals_;

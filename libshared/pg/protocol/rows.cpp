@@ -103,7 +103,7 @@ std::vector<Field> fields_of(const Statement& statement, std::span<const sql::Co
       field.place = typed[i].kind.place;
     }
     if (!formats.empty()) field.format = formats.size() == 1 ? formats[0] : i < formats.size() ? formats[i] : Format::text;
-    if (field.format == Format::binary && read && typed[i].kind.fields && session != nullptr)
+    if (read && typed[i].kind.fields && session != nullptr)
       field.parts = record_parts(typed[i].kind, *session->present_schema());
     fields.push_back(std::move(field));
   }

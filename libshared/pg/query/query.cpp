@@ -5,6 +5,7 @@
 
 #include "pg/query/bind/bodies.hpp"
 #include "pg/query/bind/statement.hpp"
+#include "pg/query/plans.hpp"
 #include "pg/query/rewrite/ahead.hpp"
 #include "pg/query/rewrite/statement.hpp"
 #include "pg/query/rewrite/with.hpp"
@@ -91,6 +92,15 @@ void add_view_locks(Written& out, const ViewLocks& locks, const Context& context
   }
 }
 
+void add_merge(Written& out, Rewriter& rewriter, const Merge& merge, const BodyEffects& bodies) {
+  const std::string& table = merge.target.target;
+  MergePlan plan = plan_merge(rewriter, merge);
+  plan.calls_use_table =
+      bodies.is_opaque || bodies.relations.contains(sql::to_lower(place_of(rewriter.context.schema, table).name));
+  out.head = {.kind = sql::StatementKind::update, .changed = merge.actions.empty() ? "" : table};
+  out.merge = std::make_shared<const MergePlan>(std::move(plan));
+}
+
 Written translated(const Node& node, size_t size, const Context& context) {
   StatementBinder binder{context, size};
   Select tree = binder.statement(node);
@@ -100,17 +110,21 @@ Written translated(const Node& node, size_t size, const Context& context) {
               .head = head_of(tree),
               .effects = statement_effects(effects_of(tree), survey),
               .stars = std::move(binder.stars),
-              .is_call = node.is("CallStmt")};
-  const bool has_columns = !out.is_call || !tree.from.empty();
+              .is_call = node.is("CallStmt"),
+              .may_commit = node.is("CallStmt") && survey.bodies.may_commit};
+  if (!binder.view_paths.all.empty()) out.view_paths = std::make_shared<const sql::ViewPaths>(std::move(binder.view_paths));
+  const bool has_columns = out.is_call ? !tree.from.empty() : !binder.merge;
+  const size_t rows_max = context.variables != nullptr && !binder.merge ? context.variables->rows_max : 0;
+  const auto defining = survey.bodies.defines && node.is("SelectStmt") && !survey.locks ? shared(tree) : nullptr;
 
   if (survey.locks) tree = with_locked_relations(tree, context.schema, out.locked);
   out.effects.locks_rows |= !out.locked.empty();
   if (!out.is_call && (survey.bodies.defines || survey.bodies.is_opaque))
     tree = with_marked_calls(tree, [&](const Callee& callee) { return body_effects(context, callee).defines; });
   if (!out.is_call && survey.calls) tree = with_values_ahead(std::move(tree));
-  StatementRewriter rewriter{{context.schema, context.zone, context.view, context.stored}, std::move(binder.aliases), size};
-  tree = out.is_call ? rewriter.query(tree)
-                     : rewriter.statement(tree, context.variables != nullptr ? context.variables->rows_max : 0);
+  StatementRewriter rewriter{
+      {context.schema, context.zone, context.view, context.stored, false, context.strict}, std::move(binder.aliases), size};
+  tree = out.is_call ? rewriter.query(tree) : rewriter.statement(tree, rows_max);
   if (const auto tables = tables_to_copy(survey, context.schema); !tables.empty()) tree = with_copies_of(tree, tables);
   if (rewriter.has_changing_parts) out.modifying_ctes = order_of_parts(tree, context.schema);
   out.lock_mode = rewriter.locks.mode();
@@ -120,6 +134,10 @@ Written translated(const Node& node, size_t size, const Context& context) {
   if (!survey.view_locks.empty()) add_view_locks(out, survey.view_locks, context);
 
   print_into(out, tree, {}, context.view);
+  if (binder.merge) add_merge(out, rewriter, *binder.merge, survey.bodies);
+  if (defining && !rewriter.has_changing_parts && survey.view_locks.empty() && !context.keeps_tree)
+    if (auto plan = plan_calls(rewriter, *defining, out.parameter_count, rows_max))
+      out.calls = std::make_shared<const CallPlan>(*std::move(plan));
   for (size_t i = 0; has_columns && i < tree.targets.size(); ++i) {
     out.columns.push_back({tree.targets[i].name, tree.targets[i].value.kind});
     Kind& kind = out.columns.back().kind;
@@ -141,9 +159,11 @@ void Written::print_again() {
 Written Written::with_slots(const Slots& slots) const {
   Written out{.sql = {},
               .head = head,
+              .view_paths = view_paths,
               .effects = effects,
               .lock_mode = locks_what_it_reads ? lock_mode : env::LockMode::none,
-              .modifying_ctes = modifying_ctes};
+              .modifying_ctes = modifying_ctes,
+              .merge = merge};
   print_into(out, *tree, slots, false);
   return out;
 }

@@ -19,6 +19,7 @@
 #include "pg/query/tree/refusal.hpp"
 #include "pg/query/tree/steps.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/statement_options.hpp"
 
 namespace ddb::pg::queries {
 
@@ -34,12 +35,14 @@ struct Written {
   std::vector<NamedKind> columns = {};  // that it returns; of an unknown type where only their values tell one
   /// By number from 1, as far as anything tells them. Those of type numeric are bound as text.
   std::map<size_t, uint32_t> parameters = {};
-  size_t parameter_count = 0;     // the highest number in `sql`, if that was printed
-  std::optional<Head> head = {};  // nullopt: only the parser can tell it from `sql`
+  size_t parameter_count = 0;                             // the highest number in `sql`, if that was printed
+  std::optional<Head> head = {};                          // nullopt: only the parser can tell it from `sql`
+  std::shared_ptr<const sql::ViewPaths> view_paths = {};  // for sql::StatementOptions; nullptr: it changes no view
   sql::StatementEffects effects = {};
   /// Of a view: the columns that each * stands for, in PostgreSQL's words, by where it begins in the text.
   std::map<size_t, std::string> stars = {};
   bool is_call = false;     // CALL: it has no rows if `columns` is empty
+  bool may_commit = false;  // its procedure may end the transaction
   bool shows_plan = false;  // PostgreSQL's EXPLAIN, whose rows are lines of text
   bool by_tree = true;      // else SQLite reads it as the client wrote it
 
@@ -56,13 +59,16 @@ struct Written {
   std::string rest = {};                      // the statement behind those
   std::string as_of = {};                     // a space and the AS OF SYSTEM TIME that `sql` and `rest` end with
 
+  std::shared_ptr<const MergePlan> merge = {};  // of MERGE, whose query is `sql`
+  std::shared_ptr<const CallPlan> calls = {};   // another way to run `sql`, in which its functions can change the schema
+
   /// Makes `sql`, `parts` and `rest` those of a changed `tree`.
   void print_again();
   /// Returns the statement that runs once the rows of `locking` are chosen.
   Written with_slots(const Slots& slots) const;
 };
 
-/// Of SELECT, VALUES, INSERT, UPDATE, DELETE and CALL. `size`: of its text, which bounds the work (54001). Any thread.
+/// Of SELECT, VALUES, INSERT, UPDATE, DELETE, MERGE and CALL. `size`: of its text, which bounds the work (54001). Any thread.
 std::expected<Written, Refusal> write_statement(const Node& statement, size_t size, const Context& context);
 
 }  // namespace ddb::pg::queries

@@ -10,6 +10,7 @@
 #include "pg/execute/statement_traits.hpp"
 #include "pg/execute/upcoming.hpp"
 #include "pg/parse/scan.hpp"
+#include "pg/query/bind/cursor_rows.hpp"
 #include "pg/query/tree/table_functions.hpp"
 #include "pg/query/tree/type_rules.hpp"
 #include "pg/routine/predictor.hpp"
@@ -111,9 +112,7 @@ bool Activation::fire(const Cache::Trigger& trigger, const sql::Firing& firing) 
     scope_.add_table({name, trigger.row}, old_rows.emplace(firing.transitions->old_rows).handle());
   if (const std::string& name = trigger.command.new_table; !name.empty())
     scope_.add_table({name, trigger.row}, new_rows.emplace(firing.transitions->new_rows).handle());
-  const size_t relation =
-      trigger.asks_for_partition ? trigger.partition_of(host_, firing.old_row.empty() ? firing.new_row : firing.old_row) : 0;
-  for (const Variable& variable : trigger.variables.at(relation)) scope_.add(variable);
+  for (const Variable& variable : trigger.variables) scope_.add(variable);
   scope_[declare("tg_op", {}, {.type = oid::text})].datum.value = operations.at(static_cast<size_t>(firing.event));
   if (run(*function_->block) != Flow::over) stop("2F005", "control reached end of trigger procedure without RETURN");
   if (!result_ || result_->is_null()) return false;
@@ -180,8 +179,11 @@ Rows Activation::execute(const Compiled& statement, const Scope& scope, size_t k
                                                                 : "DELETE";
   if (routine_.volatility != 'v' && changes_rows(*statement.statement))
     stop("0A000", fmt::format("{} is not allowed in a non-volatile function", verb));
-  if (std::holds_alternative<EndCommand>(statement.statement->command) && !routine_.procedure && !routine_.name.empty())
-    stop("2D000", "invalid transaction termination");
+  if (std::holds_alternative<EndCommand>(statement.statement->command)) {
+    if (routine_.language == "sql" || &scope != &scope_)
+      stop("0A000", "COMMIT and ROLLBACK are not allowed in SQL routines or EXECUTE");
+    if (!routine_.procedure && !routine_.name.empty()) stop("2D000", "invalid transaction termination");
+  }
   const std::vector<sql::Parameter> parameters = statement.parameters(scope);
   if (statement.may_use_rows) announce(*statement.statement, parameters);
   return rows_of(host_, *statement.statement, parameters, statement.columns, kept);
@@ -363,7 +365,7 @@ Activation::Flow Activation::run(const BlockStep& step) {
 }
 
 void Activation::statement(const BlockStep& step) {
-  const auto [ran, result, place] = query(step, rows_wanted_by(step), 2);
+  const auto [ran, result, place, table, keys] = query(step, rows_wanted_by(step), 2);
   if (ran == nullptr) return;
   row_count_ = result.count;
   if (ran->written.is_call && !step.dynamic && !result.rows.empty()) {
@@ -423,8 +425,16 @@ Activation::Flow Activation::each_row(const BlockStep& step) {
   OpenCursor cursor = step.cursor.empty() ? query(step) : interpreter_.cursors_.take(cursor_name(step)).value();
   if (cursor.rows.rows.empty()) assign(step.into, cursor.rows.columns, nullptr);
   Rounds rounds{.last = std::ssize(cursor.rows.rows) - 1, .rows = &cursor.rows};
+  // Only its keys stay open, for WHERE CURRENT OF. A COMMIT within the loop closes them.
+  const std::string name = step.cursor.empty() ? "" : cursor_name(step);
+  const auto close = [&](Cursors* all) { all->take(name); };
+  const std::unique_ptr<Cursors, decltype(close)> opened{name.empty() ? nullptr : &interpreter_.cursors_, close};
   return repeat(step, rounds, [&] {
     const auto at = rounds.take();
+    if (at && !cursor.keys.empty()) {
+      opened->take(name);
+      opened->open(name, {cursor.statement, {cursor.rows.columns}, 1, cursor.table, {cursor.keys[static_cast<size_t>(*at)]}});
+    }
     if (at) assign(step.into, cursor.rows.columns, &cursor.rows.rows[static_cast<size_t>(*at)]);
     return at.has_value();
   });
@@ -507,8 +517,17 @@ void Activation::open(const BlockStep& step) {
   const Slot slot = scope_.named(step.cursor);
   const Block::Variable* const bound = scope_[slot.variable].declaration;
   OpenCursor cursor;
-  if (!step.text.empty()) {
+  const auto run_with_keys = [&](const std::string* site, const std::string& text) {
+    const auto schema = host_.schema();
+    const auto keyed = queries::KeyedQuery::of(text, *schema, host_.reading(*schema).path);
+    const auto statement = compiled(site, keyed.text, scope_, 0, false);
+    cursor = {statement->statement, execute(*statement, scope_, SIZE_MAX), 0, keyed.table};
+    cursor.take_keys(keyed.key_size);
+  };
+  if (step.dynamic) {
     cursor = query(step);
+  } else if (!step.text.empty()) {
+    run_with_keys(&step.text, step.text);
   } else {
     if (bound == nullptr || bound->query.empty()) stop("42601", "cursor \"" + step.cursor + "\" has no query");
     if (bound->arguments.size() != step.arguments.size())
@@ -520,8 +539,7 @@ void Activation::open(const BlockStep& step) {
     for (const Block::Variable& argument : bound->arguments) declare(argument, bound->name);
     for (size_t i = 0; i < given.size(); ++i)
       assign(step.into[i].empty() ? Slot{first + i} : scope_.named(step.into[i]), std::move(given[i]));
-    const auto statement = compiled(&step.cursor, bound->query, scope_, 0, false);
-    cursor = {statement->statement, execute(*statement, scope_, SIZE_MAX)};
+    run_with_keys(&step.cursor, bound->query);
     scope_.cut_to(first);
   }
   if (cursor.rows.columns->empty()) stop("42P11", "cannot open this statement as a cursor");

@@ -5,21 +5,44 @@
 #include <vector>
 
 #include "pg/execute/statement_traits.hpp"
+#include "sql/execute/restore.hpp"
 
 namespace ddb::pg::routines {
 
 const std::string& ClientHost::settings() {
-  if (std::exchange(version_, state_.settings.version()) != state_.settings.version())
-    path_and_zone_ = *state_.settings.get("search_path") + '\n' + *state_.settings.get("TimeZone") +
-                     *state_.settings.get("ddb.strict") + (state_.settings.parsed().standard_strings ? "\n" : "\\\n");
+  if (std::exchange(version_, state_.settings.version()) != state_.settings.version()) {
+    path_and_zone_.clear();
+    for (const char* name : {"search_path", "TimeZone", "DateStyle", "IntervalStyle", "bytea_output", "extra_float_digits",
+                             "ddb.strict", "standard_conforming_strings"})
+      (path_and_zone_ += *state_.settings.get(name)) += '\n';
+  }
   return settings_.assign(path_and_zone_).append(state_.environment.user);
 }
 
+Tag ClientHost::run_procedure(bool alone, const std::function<Tag()>& body, const Receiver& rows) {
+  const int depth = alone && !transaction_.is_open() ? 0 : atomic_depth_;
+  const auto attempt = [&] {
+    const sql::Restore atomic{atomic_depth_, depth};
+    return body();
+  };
+  return executor_.atomically(alone, attempt, &rows);
+}
+
+Tag ClientHost::end_transaction(const EndCommand& command) {
+  if (atomic_depth_ > 0 || connection_->is_running()) return refuse("2D000", "invalid transaction termination");
+  const sql::Restore for_deferred_triggers{atomic_depth_, 1};
+  const auto ended = transaction_.end_within_statement(command);
+  return ended ? Tag{""} : std::unexpected(ended.error());
+}
+
 Tag ClientHost::perform(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows) {
-  if (std::holds_alternative<EndCommand>(statement.command))
-    return transaction_.in_block() ? refuse("2D000", "invalid transaction termination")
-                                   : refuse("0A000", "COMMIT and ROLLBACK are not supported in a procedure or DO block",
-                                            "end the transaction in the client");
+  if (const auto* const end = std::get_if<EndCommand>(&statement.command)) return end_transaction(*end);
+  if (const auto* const set = std::get_if<SetTransactionCommand>(&statement.command);
+      set != nullptr && !set->session && !set->snapshot && atomic_depth_ == 0 && !connection_->is_running()) {
+    const auto applied = transaction_.apply(set->modes);
+    return applied ? Tag{"SET"} : std::unexpected(applied.error());
+  }
+  if (statement.written.may_commit && !connection_->is_running()) return performer_.perform(statement, parameters, rows, false);
   if (std::holds_alternative<BeginCommand>(statement.command) || is_savepoint(statement))
     return refuse("0A000", "unsupported transaction command in a function");
   if (std::holds_alternative<CopyCommand>(statement.command)) return refuse("0A000", "cannot COPY to/from client in a function");
@@ -44,6 +67,7 @@ SqlResult<uint64_t> ClientHost::run(Statement& statement, std::span<const sql::P
 
 SqlResult<void> ClientHost::savepoint(Savepoint what, const std::string& name) {
   if (const auto done = connection_->execute(verb_of(what) + name); !done) return std::unexpected(done.error());
+  if (what != Savepoint::roll_back && !connection_->is_running()) atomic_depth_ += what == Savepoint::set ? 1 : -1;
   if (what == Savepoint::set) transaction_.effects().savepoint(name);
   if (what == Savepoint::release) transaction_.effects().release(name);
   if (what == Savepoint::roll_back) transaction_.effects().roll_back_to(name), schemas_.doubt_temporaries();
@@ -51,6 +75,7 @@ SqlResult<void> ClientHost::savepoint(Savepoint what, const std::string& name) {
 }
 
 SqlResult<void> ClientHost::within(const Routine& routine, uint64_t id, const std::function<void()>& body) {
+  const sql::Restore atomic{atomic_depth_, 1};
   Settings& settings = state_.settings;
   const bool begins = settings.begin();  // a paused query goes on outside of any statement
   std::vector<std::pair<std::string, std::string>> before;
@@ -64,7 +89,7 @@ SqlResult<void> ClientHost::within(const Routine& routine, uint64_t id, const st
   }
   if (done && routine.definer) done = connection_.as_owner(id, was_replica, body);
   else if (done) body();
-  for (const auto& [name, value] : before | std::views::reverse) (void)settings.set(name, value, true);
+  for (const auto& [name, value] : before | std::views::reverse) settings.end_local(name, value);
   if (begins && !transaction_.is_open()) settings.end(true);
   return done;
 }

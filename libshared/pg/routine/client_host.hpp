@@ -42,9 +42,14 @@ class ClientHost final : public Host, private ClientHostUses {
   SqlError error_of(Report report) override { return errors_.keep(std::move(report)); }
   Report report_of(const SqlError& error) override { return errors_.report_of(error); }
 
+  /// Runs DO or a procedure in a transaction. If that is its own, `body` may end it. The arguments are those of Executor::atomically().
+  Tag run_procedure(bool alone, const std::function<Tag()>& body, const Receiver& rows);
+
  private:
+  Tag end_transaction(const EndCommand& command);
   Tag perform(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows);
 
+  int atomic_depth_ = 1;  // the reasons why the transaction cannot end: its owner, exception blocks, and routines with settings
   std::string path_and_zone_, settings_;
   std::optional<uint64_t> version_;  // of the client's settings, as of path_and_zone_
 };

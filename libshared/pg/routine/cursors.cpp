@@ -6,6 +6,16 @@
 
 namespace ddb::pg::routines {
 
+void OpenCursor::take_keys(size_t count) {
+  if (count == 0) return;
+  const auto shown = static_cast<ptrdiff_t>(rows.columns->size() - count);
+  rows.columns = std::make_shared<const std::vector<NamedKind>>(rows.columns->begin(), rows.columns->begin() + shown);
+  for (std::vector<Value>& row : rows.rows) {
+    keys.emplace_back(row.begin() + shown, row.end());
+    row.resize(rows.columns->size());
+  }
+}
+
 uint64_t OpenCursor::move(BlockStep::Direction direction, int64_t count) {
   using Direction = BlockStep::Direction;
   const int64_t size = std::ssize(rows.rows), before = place;

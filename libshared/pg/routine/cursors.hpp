@@ -14,8 +14,12 @@ namespace ddb::pg::routines {
 struct OpenCursor {
   std::shared_ptr<Statement> statement;
   Rows rows;
-  int64_t place = 0;  // zero before the first row, one more than their number behind the last
+  int64_t place = 0;                          // zero before the first row, one more than their number behind the last
+  std::string table = {};                     // as queries::KeyedQuery's
+  std::vector<std::vector<Value>> keys = {};  // of each row there
 
+  /// Moves the last results of each row to `keys`.
+  void take_keys(size_t count);
   /// Returns the number of rows that it has come to.
   uint64_t move(BlockStep::Direction direction, int64_t count);
   /// nullptr: it is on none.

@@ -7,6 +7,7 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/partition.hpp"
+#include "pg/define/refusals.hpp"
 #include "pg/parse/escaped_strings.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/query/bind/bodies.hpp"
@@ -16,8 +17,10 @@
 #include "pg/type/list_text.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
+#include "sql/execute/restore.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/rows.hpp"
+#include "sql/row/spill_queue.hpp"
 #include "sql/schema/schema_part.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
@@ -53,23 +56,40 @@ Value call_built_in(Values& values, std::string_view routine, std::span<const co
 }
 
 /// To the function of a trigger for rows, the table is the row's partition.
-void add_partitions(Cache::Trigger& trigger, const sql::Schema& schema, const sql::Table& table) {
-  const auto key = PartitionKey::of(table);
-  if (!key || !trigger.command.each_row) return;
-  for (const char* const name : {"tg_table_name", "tg_table_schema", "tg_relname", "tg_relid"})
-    trigger.asks_for_partition |= queries::may_read_variable(trigger.function->routine, name);
-  std::string cases = "WHEN 0 THEN 0", columns;
-  for (const Partition& one : partitions_of(schema, table.name)) {
-    cases += fmt::format(" WHEN {} THEN {}", one.condition, trigger.variables.size());
-    trigger.variables.push_back(trigger_variables(trigger.command, place_of(schema, one.name), one.id));
+bool varies_by_partition(const Cache::Trigger& trigger, const sql::Schema& schema, const sql::Table& table) {
+  if (!trigger.command.each_row || !PartitionKey::of(table)) return false;
+  const auto is_read = [&](const char* name) { return queries::may_read_variable(trigger.function->routine, name); };
+  return std::ranges::any_of(std::array{"tg_table_name", "tg_table_schema", "tg_relname", "tg_relid"}, is_read) ||
+         std::ranges::count(trigger.command.row_fields, "tableoid", &TriggerCommand::RowField::column) > 0 ||
+         std::ranges::any_of(partitions_of(schema, table.name), [](const Partition& one) { return !one.columns.empty(); });
+}
+
+PartitionLocator& locator_of(Cache& cache, const sql::Trigger& trigger) {
+  const sql::Table* const root = cache.values.schema().find_table(trigger.table);
+  if (root == nullptr) stop("55006", "table " + trigger.table + " was altered before its triggers had run");
+  return cache.locators.try_emplace(root->name, cache.values.schema(), *root).first->second;
+}
+
+/// Calls `run` with the rows in the order of a partition's columns, and writes the new row back.
+bool in_own_order(const std::vector<size_t>& positions, const sql::Firing& firing, const auto& run) {
+  if (positions.empty()) return run(firing);
+  const auto reordered = [&](std::span<const Value> row) {
+    std::vector<Value> out{row.begin(), row.end()};
+    for (size_t i = 0; row.size() == positions.size() && i < row.size(); ++i) out[i] = row[positions[i]];
+    return out;
+  };
+  sql::Transitions tables;
+  for (const auto list : {&sql::Transitions::old_rows, &sql::Transitions::new_rows}) {
+    if (firing.transitions == nullptr) break;
+    sql::SpillList::Reader reader{firing.transitions->*list};
+    for (size_t i = 0; i < (firing.transitions->*list).size(); ++i)
+      define::must(
+          (tables.*list).push(sql::pack_values(reordered(define::must(sql::unpack_values(define::must(reader.at(i))))))));
   }
-  for (const std::string& name : key->columns) {
-    const sql::Column& column = *table.find_column(name);
-    trigger.key.push_back(table.position(column.id));
-    append(columns,
-           fmt::format("?{} COLLATE {} AS {}", trigger.key.size(), sql::collation_name(column.collation), sql::quote_name(name)));
-  }
-  trigger.partition = Statement::of_sql(fmt::format("SELECT CASE {} ELSE 0 END FROM (SELECT {})", cases, columns));
+  std::vector<Value> old_row = reordered(firing.old_row), new_row = reordered(firing.new_row);
+  const bool result = run(sql::Firing{firing.trigger, firing.event, old_row, new_row, &tables});
+  for (size_t i = 0; i < new_row.size(); ++i) firing.new_row[positions.at(i)] = std::move(new_row[i]);
+  return result;
 }
 
 }  // namespace
@@ -166,9 +186,32 @@ SqlResult<Value> Interpreter::call(std::span<const codec::ValueView> arguments) 
       stop("42883", fmt::format("function {} cannot be called so", *name));
     if (called->routine.strict && std::ranges::any_of(arguments, [](const codec::ValueView& one) { return codec::is_null(one); }))
       return {};
+    if (deferred_ != nullptr && called->routine.procedure) {
+      *deferred_ = {called, {}};
+      for (const codec::ValueView& argument : arguments) deferred_->arguments.push_back(codec::to_owned(argument));
+      return {};
+    }
+    const sql::Restore<DeferredCall*> in_argument{deferred_, nullptr};
     Value result;
     within(*called, [&] { result = Activation{*this, called}.call(arguments); });
     return result;
+  });
+}
+
+SqlResult<std::vector<Value>> Interpreter::call_procedure(const std::function<void()>& run_sql) {
+  return attempt([&]() -> std::vector<Value> {
+    DeferredCall call;
+    {
+      const sql::Restore deferring{deferred_, &call};
+      run_sql();
+    }
+    if (call.procedure == nullptr) return {};  // it is STRICT
+    const Level level{*this};
+    std::vector<codec::ValueView> arguments;
+    for (const Value& argument : call.arguments) arguments.push_back(codec::to_view(argument));
+    Value result;
+    within(*call.procedure, [&] { result = Activation{*this, call.procedure}.call(arguments); });
+    return cache()->values.unpacked(std::move(result), call.procedure->types.back()).fields;
   });
 }
 
@@ -190,18 +233,31 @@ std::optional<sql::Routines::Traits> Interpreter::traits_of(const sql::Trigger& 
                 .function = command->function + "()",
                 .on_truncate = descriptor_of(trigger).event == "TRUNCATE",
                 .has_transitions = command->has_transitions(),
-                .has_condition = !command->condition.empty() || descriptor_of(trigger).is_disabled,
+                .has_condition = !command->condition.empty(),
                 .condition_calls = command->condition_calls};
 }
 
-std::shared_ptr<const Cache::Trigger> Interpreter::trigger(Cache& cache, const sql::Trigger& stored) {
-  if (const auto known = cache.triggers.find(stored.sql); known != cache.triggers.end()) return known->second;
+std::shared_ptr<const Cache::Trigger> Interpreter::trigger(Cache& cache, const sql::Firing& firing) {
+  auto known = trigger(cache, firing.trigger, 0);
+  if (!known->varies_by_partition) return known;
+  const auto row = firing.old_row.empty() ? std::span<const Value>{firing.new_row} : firing.old_row;
+  return trigger(cache, firing.trigger, locator_of(cache, firing.trigger).partition_of(row));
+}
+
+/// `partition`: the id of the row's; zero: as for the relation that it was created on.
+std::shared_ptr<const Cache::Trigger> Interpreter::trigger(Cache& cache, const sql::Trigger& stored, uint64_t partition) {
+  if (auto known = cache.triggers[stored.sql][partition]) return known;
   const sql::Schema& schema = cache.values.schema();
   auto out =
       std::make_shared<Cache::Trigger>(Cache::Trigger{trigger_command(stored).value_or(TriggerCommand{}), nullptr, {}, {}});
   const TriggerCommand& command = out->command;
-  const sql::Table* const table = schema.find_table(stored.table);
-  const sql::View* const view = schema.find_view(stored.table);
+  const auto own =
+      partition != 0 ? Partition::of(schema.views.at(partition)) : Partition::find(schema, descriptor_of(stored).marks.partition);
+  const std::string& name = own ? own->name : stored.table;
+  const sql::Table* const root = schema.find_table(stored.table);
+  const sql::Table* const table = schema.find_table(name) != nullptr ? schema.find_table(name) : root;
+  const sql::View* const view = schema.find_view(name);
+  if (table != root && root != nullptr && !own->columns.empty()) out->positions = own->positions_in(*root);
   if (table != nullptr) {
     const queries::Source source = queries::source_of(*table, "");
     std::vector<NamedKind> fields;
@@ -213,52 +269,46 @@ std::shared_ptr<const Cache::Trigger> Interpreter::trigger(Cache& cache, const s
   } else {
     out->row = cache.values.declared(bound_name(schema, stored.table), {});
   }
+  if (partition != 0)  // equal rows let the partitions share the function's compiled statements
+    if (const auto general = trigger(cache, stored, 0); general->positions == out->positions) out->row = general->row;
   const auto built_in = schema.find_routine(command.function + "()") == nullptr ? built_in_trigger(command) : std::nullopt;
   out->function = built_in
                       ? std::make_shared<Function>(Function{*built_in, 0, {}, built_in->name, must(block_of(built_in->body)), {}})
                       : function(cache, command.function + "()", {});
-  const uint64_t relation = table != nullptr ? table->id : view != nullptr ? view->id : 0;
-  out->variables = {trigger_variables(command, place_of(schema, stored.table), relation)};
+  const uint64_t relation = view != nullptr ? view->id : table != nullptr ? table->id : 0;
+  out->variables = trigger_variables(command, place_of(schema, name), relation);
   out->command.condition = command.condition_with(oid_of(relation));
-  if (table != nullptr) add_partitions(*out, schema, *table);
-  return cache.triggers[stored.sql] = std::move(out);
+  out->varies_by_partition = partition == 0 && table != nullptr && varies_by_partition(*out, schema, *table);
+  return cache.triggers[stored.sql][partition] = std::move(out);
 }
 
 SqlResult<bool> Interpreter::applies(const sql::Firing& firing) {
-  if (descriptor_of(firing.trigger).is_disabled) return false;
   return attempt([&] {
     const Level level{*this};
     const auto held = cache();
-    const auto tested = trigger(*held, firing.trigger);
-    return Activation{*this, tested->function}.applies(tested, firing);
+    const auto tested = trigger(*held, firing);
+    return in_own_order(tested->positions, firing,
+                        [&](const sql::Firing& rows) { return Activation{*this, tested->function}.applies(tested, rows); });
   });
 }
 
-size_t Cache::Trigger::partition_of(Host& host, std::span<const codec::Value> values) const {
-  std::vector<sql::Parameter> parameters;
-  for (const size_t place : key) parameters.push_back({{}, values[place]});
-  return static_cast<size_t>(std::get<int64_t>(rows_of(host, *partition, parameters, nullptr).rows.at(0).at(0)));
+SqlResult<uint64_t> Interpreter::partition_of(const sql::Trigger& stored, std::span<const Value> row) {
+  return attempt([&] { return locator_of(*cache(), stored).partition_of(row); });
 }
 
 SqlResult<bool> Interpreter::changes_partition(const sql::Firing& firing) {
-  return attempt([&] {
-    const Level level{*this};
-    const auto held = cache();
-    const auto known = trigger(*held, firing.trigger);
-    const auto differs = [&](size_t place) { return firing.old_row[place] != firing.new_row[place]; };
-    return std::ranges::any_of(known->key, differs) &&
-           known->partition_of(host_, firing.old_row) != known->partition_of(host_, firing.new_row);
-  });
+  return attempt([&] { return locator_of(*cache(), firing.trigger).are_apart(firing.old_row, firing.new_row); });
 }
 
 SqlResult<bool> Interpreter::fire(const sql::Firing& firing) {
   return attempt([&] {
     const Level level{*this, true};
     const auto held = cache();
-    const auto fired = trigger(*held, firing.trigger);
+    const auto fired = trigger(*held, firing);
     Activation activation{*this, fired->function};
     bool goes_on = false;
-    within(*fired->function, [&] { goes_on = activation.fire(*fired, firing); });
+    const auto run_body = [&](const sql::Firing& rows) { return activation.fire(*fired, rows); };
+    within(*fired->function, [&] { goes_on = in_own_order(fired->positions, firing, run_body); });
     return goes_on;
   });
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "pg/routine/cursors.hpp"
+#include "pg/routine/partition_locator.hpp"
 #include "pg/routine/scope.hpp"
 #include "sql/write/routines.hpp"
 
@@ -34,19 +35,16 @@ struct Cache {
     TriggerCommand command;
     std::shared_ptr<const Function> function;
     Kind row;
-    std::vector<std::vector<Variable>> variables;  // TG_NAME and its like: for the relation, then for each of its partitions
-    std::shared_ptr<Statement> partition = {};     // gives the place among these from `key`; nullptr: there are no partitions
-    std::vector<size_t> key = {};                  // places of columns
-    bool asks_for_partition = false;               // the function may read TG_TABLE_NAME or TG_RELID
-    std::vector<size_t> dropping_zeros = {};       // places of the columns with DeclaredType::drops_zeros
-
-    /// The place of a row's partition in `variables`. Throws.
-    size_t partition_of(Host& host, std::span<const codec::Value> values) const;
+    std::vector<Variable> variables;          // TG_NAME and its like
+    bool varies_by_partition = false;         // it may read TG_TABLE_NAME or tableoid, or see another order of columns
+    std::vector<size_t> positions = {};       // that the fields of `row` have in the root; empty: the same
+    std::vector<size_t> dropping_zeros = {};  // places of the columns with DeclaredType::drops_zeros
   };
 
   Values values;
   std::map<std::string, std::shared_ptr<const Function>> functions = {};
-  std::map<std::string, std::shared_ptr<const Trigger>> triggers = {};
+  std::map<std::string, std::map<uint64_t, std::shared_ptr<const Trigger>>> triggers = {};  // by text and partition
+  std::map<std::string, PartitionLocator> locators = {};                                    // by root
   std::unordered_map<const void*, Site> sites = {};
 };
 
@@ -59,8 +57,12 @@ class Interpreter final : public sql::Routines {
   std::optional<Traits> traits_of(const sql::Trigger& trigger) override;
   SqlResult<bool> applies(const sql::Firing& firing) override;
   SqlResult<bool> changes_partition(const sql::Firing& firing) override;
+  SqlResult<uint64_t> partition_of(const sql::Trigger& stored, std::span<const Value> row) override;
   SqlResult<bool> fire(const sql::Firing& firing) override;
   SqlResult<Value> call(std::span<const codec::ValueView> arguments) override;
+  /// CALL of a procedure that may end the transaction, which it cannot do within SQL. `run_sql` runs the statement, which only computes
+  /// the arguments and checks the rights. The procedure runs afterwards. Returns its OUT arguments.
+  SqlResult<std::vector<Value>> call_procedure(const std::function<void()>& run_sql);
   /// DO.
   SqlResult<void> run(const std::shared_ptr<const Block>& block);
 
@@ -71,10 +73,15 @@ class Interpreter final : public sql::Routines {
  private:
   friend class Activation;
   class Level;
+  struct DeferredCall {
+    std::shared_ptr<const Function> procedure;
+    std::vector<Value> arguments;
+  };
 
   std::shared_ptr<Cache> cache();
   std::shared_ptr<const Function> function(Cache& cache, const std::string& name, std::string_view kinds);
-  std::shared_ptr<const Cache::Trigger> trigger(Cache& cache, const sql::Trigger& stored);
+  std::shared_ptr<const Cache::Trigger> trigger(Cache& cache, const sql::Trigger& stored, uint64_t partition);
+  std::shared_ptr<const Cache::Trigger> trigger(Cache& cache, const sql::Firing& firing);
   void within(const Function& function, const std::function<void()>& body);
   /// Lets other sessions run now and then, and ends a statement that was cancelled.
   void take_turns();
@@ -84,6 +91,7 @@ class Interpreter final : public sql::Routines {
   const char* stack_ = nullptr;  // where the outermost call stands; nullptr: none runs
   std::shared_ptr<const sql::Schema> schema_;
   std::map<std::string, std::shared_ptr<Cache>> caches_;  // of that, by Host::settings()
+  DeferredCall* deferred_ = nullptr;                      // takes the call of a procedure, which does not run then
   Cursors cursors_;
   int64_t trigger_depth_ = 0;
   uint64_t steps_ = 0;

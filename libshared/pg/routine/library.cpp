@@ -50,7 +50,7 @@ class PlainHost : public Host {
   SqlResult<std::shared_ptr<Statement>> read(const Reading& reading) override {
     auto statement = is_query(reading.text) ? read_statement(reading) : nullptr;
     if (!statement || (*statement != nullptr && (*statement)->is_sql() && !(*statement)->written.minds_locks &&
-                       !(*statement)->has_modifying_ctes()))
+                       !(*statement)->has_modifying_ctes() && !(*statement)->written.merge))
       return statement;
     return needs_client(std::string{reading.text.substr(0, reading.text.find('\n'))});
   }
@@ -104,7 +104,8 @@ class SessionHost final : public PlainHost, public sql::Routines {
     if (!statement.table_functions.empty()) prepare_for(statement.table_functions);
     if (auto may = statement.locks() ? statement.may_lock(session_) : SqlResult<void>{}; !may)
       return std::unexpected(may.error());
-    auto done = session_.execute(statement.sql(), parameters, rows, {.locks = statement.written.lock_mode});
+    auto done = session_.execute(statement.sql(), parameters, rows,
+                                 {.locks = statement.written.lock_mode, .view_paths = statement.written.view_paths});
     if (done) return done->kind == sql::StatementKind::select ? done->rows : static_cast<uint64_t>(done->changes);
     const Error& error = done.error().error;
     const bool lacks_catalog = error.cause == Cause::no_such_table && error.about().name.starts_with("pg_");

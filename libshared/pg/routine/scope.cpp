@@ -128,10 +128,11 @@ const Value& Scope::value_at(Slot slot) const {
   return slot.field ? datum.fields[*slot.field] : datum.value;
 }
 
-/// Where the query begins in CREATE TABLE ... AS; zero: it is another statement.
-static size_t query_of_new_table(std::string_view text) {
+/// Where the query begins in CREATE TABLE ... AS or DECLARE; zero: it is another statement.
+static size_t query_within(std::string_view text) {
   const CommandLayout head = is_query(text) ? CommandLayout{} : CommandLayout::of(SourceText{text});
-  return head.kind == "table" && !head.query.empty() && is_query(text.substr(head.query.begin)) ? head.query.begin : 0;
+  const bool has_one = (head.kind == "table" || head.verb == "declare") && !head.query.empty();
+  return has_one && is_query(text.substr(head.query.begin)) ? head.query.begin : 0;
 }
 
 std::shared_ptr<const Compiled> Compiled::of(std::string_view text, const Scope& scope, const Options& options, Values& values,
@@ -144,7 +145,7 @@ std::shared_ptr<const Compiled> Compiled::of(std::string_view text, const Scope&
   }
   Binder binder{scope, *out};
   binder.conflicts = options.conflicts, binder.rows_max = options.rows_max;
-  const size_t query = options.is_expression ? 0 : query_of_new_table(text);
+  const size_t query = options.is_expression ? 0 : query_within(text);
   const std::string said = (options.is_expression ? "SELECT " : "") + std::string{text.substr(query)};
   const bool is_definer = options.routine != nullptr && options.routine->definer;
   const auto is_path = [](const auto& setting) { return setting.first == "search_path"; };

@@ -9,6 +9,7 @@ namespace ddb::pg {
 Monitor::Monitor(SessionState& state, const SqlConnection& connection, const Transaction& transaction, Notices& notices)
     : state_{state}, connection_{connection}, transaction_{transaction}, notices_{notices} {
   if (state_.surroundings.gateways != nullptr) show_gateways();
+  state_.environment.query = [this] { return last_statement_; };
   state_.environment.space = std::bind_front(&Monitor::space_of, this);
 }
 

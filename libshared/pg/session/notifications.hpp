@@ -33,6 +33,8 @@ class Notifications {
 
   /// LISTEN and UNLISTEN. They take effect when the transaction commits.
   Tag listen(const ListenCommand& command);
+  /// Those that the client listens to, as of its last commit.
+  std::vector<std::string> channels() const { return {channels_.begin(), channels_.end()}; }
   /// Sent when the transaction commits; twice the same is once.
   SqlResult<void> notify(std::string channel, std::string payload);
 

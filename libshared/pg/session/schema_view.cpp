@@ -8,6 +8,7 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/possible_names.hpp"
 #include "sql/parse/schema_memo.hpp"
+#include "sql/parse/statement.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/shadow_reader.hpp"
 #include "sql/schema_text/identities.hpp"
@@ -25,6 +26,23 @@ struct PartitionsAsTables {
   }
   std::shared_ptr<const sql::Schema> schema;  // nullptr: there are none
 };
+
+/// `script`: as Session::temporary_view_text(). Its rules and SQLite's triggers get ids below `id`.
+void add_temporary_view(const sql::Table& stand_in, std::string_view script, uint64_t& id, sql::Schema& schema) {
+  sql::StatementSplitter splitter;
+  splitter.feed(script);
+  for (std::string_view statement; splitter.next(statement);) {
+    const sql::ParsedStatement s = sql::parse_statement(statement);
+    if (s.head.object.empty()) return;
+    const std::string text{s.cut(s.all())};
+    if (s.head.tag == "CREATE VIEW")
+      schema.temporary_views[stand_in.id] = {
+          .id = stand_in.id, .name = stand_in.name, .sql = text, .identity = {sql::ObjectKind::view}};
+    else if (const sql::Trigger one{.id = --id, .name = s.head.object.back(), .table = stand_in.name, .sql = text};
+             !trigger_command(one))
+      schema.triggers.emplace(id, one);
+  }
+}
 
 /// SE9. What clients see as types, schemas and functions everybody may use.
 std::shared_ptr<const sql::Schema> without_hidden(sql::Schema seen, const std::set<std::string>& hidden) {
@@ -152,7 +170,21 @@ std::shared_ptr<const sql::Schema> SchemaView::joined(std::shared_ptr<const sql:
   if (partitioned_) all = partitioned_;
   if (temporaries_.empty() && temporary_routines_.empty() && temporary_triggers_.empty()) return all;
   if (with_ && without_ == all) return with_;
-  sql::Schema with = *all;
+  has_temporary_partitions_ =
+      std::ranges::any_of(temporaries_, [](const sql::Table& one) { return descriptor_of(one).partition_key.has_value(); });
+  sql::Schema with = plus_temporaries(has_temporary_partitions_ ? *searched_ : *all);
+  if (has_temporary_partitions_) add_partition_tables(with);
+  without_ = std::move(all);
+  return with_ = sql::sealed(std::move(with));
+}
+
+std::shared_ptr<const sql::Schema> SchemaView::without_partition_tables() {
+  if (temporaries_.empty()) return schema();
+  (void)with_temporaries();
+  return sql::sealed(plus_temporaries(*searched_));
+}
+
+sql::Schema SchemaView::plus_temporaries(sql::Schema with) const {
   uint64_t id = UINT64_MAX;  // of no table that is stored
   for (sql::Table one : temporaries_) {
     if (one.id > 0) continue;
@@ -160,8 +192,8 @@ std::shared_ptr<const sql::Schema> SchemaView::joined(std::shared_ptr<const sql:
     for (sql::Index& index : one.indexes) index.id = --id;
     one.id = --id;
     if (const auto view = view_texts_.find(sql::to_lower(one.name)); view != view_texts_.end() && !view->second.empty())
-      with.temporary_views[id] = {.id = id, .name = one.name, .sql = view->second, .identity = {sql::ObjectKind::view}};
-    with.tables.emplace(id, std::move(one));
+      add_temporary_view(one, view->second, id, with);
+    with.tables.emplace(one.id, one);
   }
   for (sql::SchemaObject one : temporary_routines_) {
     one.id = --id;
@@ -171,10 +203,15 @@ std::shared_ptr<const sql::Schema> SchemaView::joined(std::shared_ptr<const sql:
     one.id = --id;
     with.triggers.emplace(id, std::move(one));
   }
+  for (const auto& [number, view] : sql::ObjectMap{with.temporary_views}) {
+    const sql::View as_partition{.id = number, .name = view.name, .sql = view.sql, .identity = {sql::ObjectKind::partition}};
+    const auto partition = sql::has_partition_condition(view.sql) ? Partition::of(as_partition) : std::nullopt;
+    if (!partition || !partition->root.starts_with(temporary_prefix)) continue;
+    with.temporary_views.erase(number), with.erase(number);
+    with.put(as_partition);
+  }
   sql::identify_objects(with);
-  without_ = std::move(all);
-  with_ = sql::sealed(std::move(with));
-  return with_;
+  return with;
 }
 
 std::shared_ptr<const sql::Schema> SchemaView::known(std::shared_ptr<const sql::Schema> all) {

@@ -22,6 +22,8 @@ class SchemaView {
   std::shared_ptr<const sql::Schema> schema();
   /// The same with temporary objects and partitions.
   std::shared_ptr<const sql::Schema> with_temporaries();
+  /// The same, but partitions are only views.
+  std::shared_ptr<const sql::Schema> without_partition_tables();
   /// The same for a statement with AS OF SYSTEM TIME; nullptr: it has none.
   std::shared_ptr<const sql::Schema> past(std::string_view text);
   /// For SQL functions, while a statement runs.
@@ -29,7 +31,7 @@ class SchemaView {
   /// The part of that which the client may know of (SE9).
   std::shared_ptr<const sql::Schema> present_and_known();
   /// As of the last of those calls.
-  bool has_partitions() const { return partitioned_ != nullptr; }
+  bool has_partitions() const { return partitioned_ != nullptr || has_temporary_partitions_; }
   /// With the temporary schema. nullopt: public is searched, and there is no other schema.
   std::optional<std::vector<std::string>> search_path(const sql::Schema& schema) const;
 
@@ -50,6 +52,7 @@ class SchemaView {
  private:
   void note_temporary(const std::string& table);
   std::shared_ptr<const sql::Schema> shown(std::shared_ptr<const sql::Schema> seen);
+  sql::Schema plus_temporaries(sql::Schema with) const;
   std::shared_ptr<const sql::Schema> joined(std::shared_ptr<const sql::Schema> all);
   std::shared_ptr<const sql::Schema> known(std::shared_ptr<const sql::Schema> all);
 
@@ -60,6 +63,7 @@ class SchemaView {
   std::map<std::string, std::string> view_texts_;       // of those that are views, by name
   bool temporaries_sure_ = true;
   bool frozen_ = false;
+  bool has_temporary_partitions_ = false;
   std::vector<sql::SchemaObject> temporary_routines_;
   std::vector<sql::SchemaObject> routines_at_begin_;
   std::vector<sql::Trigger> temporary_triggers_, triggers_at_begin_;

@@ -9,6 +9,7 @@
 #include "pg/catalog/catalog.hpp"
 #include "pg/query/parts.hpp"
 #include "pg/type/defaults.hpp"
+#include "sql/access/binder.hpp"
 #include "sql/parse/sql_error.hpp"
 
 namespace ddb::pg {
@@ -105,25 +106,42 @@ SqlResult<sql::Session*> SqlConnection::open_scout(std::span<const std::string> 
 
 SqlResult<void> SqlConnection::follow_role(bool in_transaction) {
   if (std::exchange(role_version_, state_.settings.version()) == state_.settings.version()) return {};
-  std::string named = *state_.settings.get("role");
-  if (named == role_setting_) return {};
-  if (owners_ > 0) {
-    (void)state_.settings.set("role", role_setting_);
-    return refuse("42501", "cannot set parameter \"role\" within security-definer function");
+  const std::string role = *state_.settings.get("role"), user = *state_.settings.get("session_authorization");
+  const bool is_same_user = user == state_.environment.login;
+  if (role == role_setting_ && is_same_user) return {};
+  auto done = owners_ == 0 ? become(user, role)
+                           : refuse("42501", fmt::format("cannot set parameter \"{}\" within security-definer function",
+                                                         is_same_user ? "role" : "session_authorization"));
+  if (done) return done;
+  const bool is_local = in_transaction && owners_ == 0;
+  if (!is_same_user) (void)state_.settings.set("session_authorization", state_.environment.login, is_local);
+  (void)state_.settings.set("role", role_setting_, is_local);
+  return done;
+}
+
+/// The session itself checks the role against the one that has logged in.
+SqlResult<void> SqlConnection::become(const std::string& session_user, const std::string& role) {
+  if (authenticated_.empty()) authenticated_ = state_.environment.login;
+  const auto access = state_.roles() ? state_.roles() : std::make_shared<const sql::Access>();
+  const std::string wanted = sql::equal_nocase(role, "none") ? session_user : role;
+  if (session_user != authenticated_) {
+    const sql::Role* const own = access->find(state_.login_role);
+    if (own != nullptr && !own->superuser && state_.settings.parsed().strict)
+      return refuse("42501", "permission denied to set session authorization");
+    const auto user = sql::bind_role({session_user}, *access, state_.login_role);
+    if (const auto may = user ? sql::bind_role({wanted}, *access, *user) : user; !may)
+      return std::unexpected(sql::to_sql_error(may.error()));
   }
-  const auto access = state_.roles();
-  const std::string wanted = sql::equal_nocase(named, "none") ? state_.environment.login : named;
-  const sql::Role* const role = access ? access->find(wanted) : nullptr;
-  // Whoever was let in without a role of his own, for nobody has to log in, may name himself all the same.
-  const bool self = wanted == state_.environment.login && (role == nullptr || wanted != named);
-  if (const auto done = session_->execute(self ? "RESET ROLE" : "SET ROLE " + sql::quote_name(wanted)); !done) {
-    (void)state_.settings.set("role", role_setting_, in_transaction);
+  const sql::Role* const found = access->find(wanted);
+  // Whoever was let in without a role, because nobody has to log in, may name that user all the same.
+  const bool self = wanted == authenticated_ && (found == nullptr || wanted != role);
+  if (const auto done = session_->execute(self ? "RESET ROLE" : "SET ROLE " + sql::quote_name(wanted)); !done)
     return std::unexpected(done.error());
-  }
+  state_.environment.login = session_user;
   state_.environment.user = wanted;
-  state_.environment.role = role == nullptr || self ? state_.login_role : role->id;
+  state_.environment.role = found == nullptr || self ? state_.login_role : found->id;
   state_.settings.initialize("is_superuser", is_superuser(state_.environment) ? "on" : "off");
-  role_setting_ = std::move(named);
+  role_setting_ = role;
   return {};
 }
 

@@ -56,7 +56,7 @@ class SqlConnection {
   /// Before SQL is planned: see table_functions.hpp. False: there are too many.
   bool add_table_functions(std::span<const std::string> names) { return table_functions_->add(names); }
 
-  /// Gives the session the rights of the role that the setting `role` names. 22023, 42501: the setting is as before.
+  /// Gives the session the rights of the role that `role` or `session_authorization` names. 22023, 42501: both are as before.
   SqlResult<void> follow_role(bool in_transaction);
   /// Runs `body`, which must not throw, as the owner of a function or relation. It cannot change the role. `was_replica`: the caller
   /// has set session_replication_role, which so does not get the owner's rights. refused: the owner is gone.
@@ -78,6 +78,8 @@ class SqlConnection {
 
  private:
   sql::SessionOptions common_options();
+  /// `role`: as its setting has it.
+  SqlResult<void> become(const std::string& session_user, const std::string& role);
   SqlResult<void> tell_session(std::string_view name);
 
   SessionState& state_;
@@ -98,6 +100,7 @@ class SqlConnection {
   std::map<std::string_view, std::string> told_;
   std::optional<uint64_t> told_version_;
   std::string role_setting_ = "none";
+  std::string authenticated_;  // the name that has logged in; known from the first change of role on
   uint64_t role_version_ = 0;
   int owners_ = 0;  // calls of as_owner() that are running
 };

@@ -69,7 +69,8 @@ sql::SqlResult<sql::StatementResult> Transaction::commit_session() {
 
 void Transaction::before_setting(std::string_view name) {
   if (is_open() || early_settings_) return;
-  if (state_.settings.parsed().strict || sql::equal_nocase(name, "role")) early_settings_ = state_.settings.mark();
+  if (state_.settings.parsed().strict || sql::equal_nocase(name, "role") || name == "session_authorization")
+    early_settings_ = state_.settings.mark();
 }
 
 void Transaction::end_early_settings(bool committed) {
@@ -170,13 +171,13 @@ Tag Transaction::begin(const BeginCommand& command) {
 Tag Transaction::end(const EndCommand& command) {
   const bool commit = command.commit && !has_failed();
   if (!in_block()) {
+    if (command.chain && state_.settings.parsed().strict)
+      return refuse("25P01", std::string{commit ? "COMMIT" : "ROLLBACK"} + " AND CHAIN can only be used in transaction blocks");
     notices_.notice(Severity::warning, "25P01", "there is no transaction in progress");
     if (!is_implicit()) return end_early_settings(commit), commit ? "COMMIT" : "ROLLBACK";
   }
   const bool chains = command.chain && in_block();
-  const auto same = chains ? TransactionModes{state_.settings.parsed().read_only, *state_.settings.get("transaction_isolation"),
-                                              state_.settings.is_on("transaction_deferrable")}
-                           : TransactionModes{};
+  const auto same = chains ? present_modes() : TransactionModes{};
   auto committed = commit ? commit_session() : sql::SqlResult<sql::StatementResult>{};
   if (!commit || !committed) connection_->rollback();  // a deferred constraint that fails ends the transaction
   forget_transaction(commit && committed);
@@ -185,6 +186,21 @@ Tag Transaction::end(const EndCommand& command) {
     if (auto started = start_block(same); !started) return std::unexpected(started.error());
   }
   return commit ? "COMMIT" : "ROLLBACK";
+}
+
+TransactionModes Transaction::present_modes() const {
+  return {state_.settings.parsed().read_only, *state_.settings.get("transaction_isolation"),
+          state_.settings.is_on("transaction_deferrable")};
+}
+
+SqlResult<void> Transaction::end_within_statement(const EndCommand& command) {
+  DDB_ASSERT(!in_block());
+  const auto same = command.chain ? present_modes() : TransactionModes{};
+  if (!command.commit) fail();
+  else if (auto ended = end_implicit(); !ended) return ended;
+  partial_commits_ += command.commit ? 1 : 0;
+  const auto begun = begin_implicit(same);
+  return begun ? apply(same) : begun;
 }
 
 void Transaction::follow_savepoint(const Statement& statement) {

@@ -55,6 +55,10 @@ class Transaction {
   void before_setting(std::string_view name);
   Tag begin(const BeginCommand& command);
   Tag end(const EndCommand& command);
+  /// COMMIT or ROLLBACK in a procedure: ends the implicit transaction, and begins the next.
+  SqlResult<void> end_within_statement(const EndCommand& command);
+  /// Counts those commits. A statement that has made one cannot be repeated.
+  uint64_t partial_commits() const { return partial_commits_; }
   /// SET TRANSACTION.
   SqlResult<void> apply(const TransactionModes& modes);
   /// SET TRANSACTION SNAPSHOT: the block reads at this timestamp, and cannot write. 0A000, 22023, 25001.
@@ -77,6 +81,7 @@ class Transaction {
   enum class Phase : uint8_t { idle, implicit, block, failed };
 
   void enter(Phase phase);
+  TransactionModes present_modes() const;
   std::string begin_of(const TransactionModes& modes) const;
   SqlResult<void> start_block(const TransactionModes& modes);
   SqlResult<sql::StatementResult> commit_session();
@@ -91,6 +96,7 @@ class Transaction {
   Notices& notices_;
   Effects effects_;
   Phase phase_ = Phase::idle;
+  uint64_t partial_commits_ = 0;
   std::optional<uint64_t> ran_version_;  // of the settings, as of the first query or change
   Settings::Mark early_settings_;        // as before_setting() has found them; nullptr: there is nothing to undo
   std::function<void()> on_end_ = [] {};

@@ -29,7 +29,7 @@ bool TriggerSwitches::any() {
 
 SqlResult<void> TriggerSwitches::mind(std::string_view table) {
   const auto found = tables_.find(sql::to_lower(table));
-  const DisableTriggers wanted = replica_ ? DisableTriggers{true, true, state_.replica_by.value_or(state_.environment.role)}
+  const DisableTriggers wanted = replica_ ? DisableTriggers{true, true, state_.replica_by.value_or(state_.environment.role), true}
                                  : found == tables_.end() ? DisableTriggers{}
                                                           : found->second;
   return tell_session(wanted);
@@ -37,7 +37,7 @@ SqlResult<void> TriggerSwitches::mind(std::string_view table) {
 
 SqlResult<void> TriggerSwitches::tell_session(DisableTriggers wanted) {
   if (wanted == told_) return {};
-  if (auto minded = connection_->mind(!wanted.of_keys, !wanted.of_triggers, wanted.by); !minded)
+  if (auto minded = connection_->mind(!wanted.of_keys, !wanted.of_triggers, wanted.by, wanted.as_replica); !minded)
     return std::unexpected(sql::to_sql_error(minded.error()));
   told_ = wanted;
   return {};

@@ -1,5 +1,5 @@
-// ALTER TABLE ... DISABLE TRIGGER and session_replication_role, for one session. They suspend checks of foreign keys too, so that
-// fixtures and pg_dump --disable-triggers load rows in any order. The SQL session allows this only to owners (SE17).
+// session_replication_role, and DISABLE TRIGGER where the schema cannot store it: for temporary tables, and during an upgrade. They suspend
+// checks of foreign keys too, so that fixtures load rows in any order. The SQL session allows this only to owners (SE17).
 #pragma once
 
 #include <map>

@@ -15,6 +15,7 @@
 #include "pg/query/tree/signatures.hpp"
 #include "pg/translate/command_words.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/identifier.hpp"
@@ -113,6 +114,7 @@ class Binder {
     if (node.is("A_Indirection")) fields(node);
     if (node.is("FuncCall")) call(node);
     if (node.is("A_Const")) constant(node);
+    if (node["collname"]) collation(node, node["collname"]);
     if (node["names"] && node.member() != "arg") type(node, node["names"]);
     if (const std::string_view to = node["typeName"]["names"].back().text(); to == "regclass" || to == "regtype")
       name_in_literal(node["arg"]);
@@ -203,6 +205,12 @@ class Binder {
     const std::string name = object_named(names.at(names.size() - 2).text(), names.back().text());
     const bool is_built_in = names.size() == 1 && is_type(names.back().text()) && !made_type(context_.schema, name);
     if (!name.empty() && !is_built_in) add_object(name, offset_of(node), spelled_name(names));
+  }
+
+  void collation(const Node& node, const Node& names) {
+    if (const auto* const found =
+            find_created_collation(context_.schema, context_.path, names.at(names.size() - 2).text(), names.back().text()))
+      add_object(found->name, tokens_[tokens_.index_at(offset_of(node)) + 1].offset, spelled_name(names));
   }
 
   void name_in_literal(const Node& node) {

@@ -14,6 +14,7 @@
 #include "pg/query/tree/signatures.hpp"
 #include "pg/translate/binding.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/collation.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/list_text.hpp"
 #include "pg/type/namespaces.hpp"
@@ -93,6 +94,8 @@ class BoundPrinter {
   }
 
   std::string spelled(std::string_view object, bool was_qualified) const {
+    if (const auto* const found = schema_.find_object(object); found != nullptr && found->kind() == sql::ObjectKind::collation)
+      return shown_collation(schema_, order_of_collation(*found));
     const bool is_routine = refers_to_routine(object, schema_);
     if (is_routine) object = sql::without_arguments(object);
     const Place place = place_of(schema_, object);

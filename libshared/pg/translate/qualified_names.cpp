@@ -10,6 +10,7 @@
 #include "pg/query/bind/context.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/translate/routine.hpp"
+#include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/name_resolver.hpp"
 #include "pg/type/namespaces.hpp"
@@ -22,7 +23,7 @@ namespace {
 
 /// Where a text names an object.
 struct Mention {
-  enum class Of : uint8_t { relation, type, function, literal, column };
+  enum class Of : uint8_t { relation, type, function, literal, collation, column };
   Of kind;
   const Node& node;
   std::string_view space;  // empty: it says none
@@ -42,6 +43,7 @@ void find_mentions(const Node& node, std::vector<std::string_view>& parts, const
   if (node.member() == "typeName" || node.member() == "argType") of_list(Mention::Of::type, node["names"]);
   if (node.is("ColumnRef") && node["fields"].size() == 3) visit({Mention::Of::column, node, node["fields"].at(0).text(), ""});
   if (node["typeName"]["names"].back().text() == "regclass") of_literal(node["arg"]);
+  if (node["collname"]) of_list(Mention::Of::collation, node["collname"]);  // its offset is that of COLLATE
   if (node.is("FuncCall")) {
     of_list(Mention::Of::function, node["funcname"]);
     if (queries::names_relation_first(node["funcname"].back().text())) of_literal(node["args"].at(0));
@@ -95,6 +97,10 @@ std::optional<sql::Edits> qualified_names(std::string_view statement, const sql:
     const size_t last = first + (one.space.empty() ? 0 : 2);
     if (one.kind == Mention::Of::column) {
       if (find_namespace(schema, one.space) != nullptr) edits.replace(offset, tokens[last].offset, "");
+    } else if (one.kind == Mention::Of::collation) {
+      const auto* const found = one.space.empty() ? find_created_collation(schema, path, "", one.name) : nullptr;
+      if (found != nullptr && found->identity.schema != "public")
+        edits.insert(tokens[first + 1].offset, sql::quote_name(found->identity.schema) + ".");
     } else if (one.kind == Mention::Of::literal) {
       if (const std::string stored = names.stored_text(one.name); stored != one.name)
         edits.replace(offset, tokens[first].end(), sql::quote_text(stored));
@@ -169,6 +175,11 @@ std::string shown_to(std::string_view definition, const sql::Schema& schema, con
             queries::signatures_of(one.name).empty() && !routines_named(one.node["funcname"], schema, std::nullopt).empty();
         if ((is_users || std::ranges::count(of_pgcrypto, one.name) > 0) && one.space.empty() && !has_public)
           edits.insert(begin, "public.");
+        return;
+      }
+      if (one.kind == Mention::Of::collation) {
+        if (one.space.empty() && !has_public && find_created_collation(schema, {}, "", one.name) != nullptr)
+          edits.insert(token_behind(definition, begin), "public.");
         return;
       }
       if (one.kind == Mention::Of::type) return show_type(one, begin, definition, schema, path, edits);

@@ -99,7 +99,8 @@ class QueryReader {
     const bool parsed = tree.has_value();
     Draft draft{reading.text};
     auto written = write(reading, draft, std::move(tree), view);
-    if (written || !written.error().sqlstate.starts_with("42")) return written;
+    if (written || !written.error().sqlstate.starts_with("42") || sql::equal_nocase(verb_of(reading.text), "MERGE"))
+      return written;
     return in_dialect(reading, view, std::move(written.error()), parsed);
   }
 
@@ -170,7 +171,7 @@ class QueryReader {
       if (written && past) {
         written->as_of = fmt::format(" {}", reading.text.substr(past->offset, past->size));
         written->sql += written->as_of, written->rest += written->as_of;
-        written->locking.clear();
+        written->locking.clear(), written->calls.reset();
         if (written->locked.empty()) written->lock_mode = env::LockMode::none;  // a view does not lock the past
       }
       if (written) return written;
@@ -184,7 +185,7 @@ class QueryReader {
                           error.error.cause == Cause::subquery_too_wide ||  // (SELECT a, b) = (1, 2)
                           (error.sqlstate == "42P01" && !in_order) || is_no_type_to_sqlite(s, error);
     if ((parsed ? !of_names : error.error.cause != Cause::syntax) || names_other_schema(s, reading) ||
-        ((reading.variables != nullptr || (reading.strict && !past)) && parsed))
+        ((reading.variables != nullptr || (reading.strict && !past) || s.head.kind == sql::StatementKind::other) && parsed))
       return std::unexpected(std::move(error));
     return as_it_is(reading, std::move(error), parsed, past.has_value());
   }
@@ -222,6 +223,10 @@ class QueryReader {
     const auto [output, runs, statement] = ExplainLayout::of(SourceText{reading.text});
     Reading inner = reading;
     inner.text.remove_prefix(statement);
+    if (const auto tree = is_query(inner.text) ? std::unexpected(SqlError{}) : Tree::of(inner.text);
+        tree && (tree->root().is("DeclareCursorStmt") || tree->root().is("RefreshMatViewStmt") ||
+                 tree->root()["objtype"].text() == "OBJECT_MATVIEW"))
+      return refuse("0A000", "EXPLAIN of this statement is not supported", "explain its query");
     const bool nested = sql::equal_nocase(verb_of(inner.text), "EXPLAIN");
     auto written = is_query(inner.text) && !nested ? read(inner) : unread(inner);
     if (!written && written.error().position) written.error().position->offset += statement;
@@ -232,7 +237,8 @@ class QueryReader {
     written->head = {.kind = sql::StatementKind::explain};
     written->sql.insert(0, runs ? "EXPLAIN ROUTE ANALYZE " : output == Output::route ? "EXPLAIN ROUTE " : "EXPLAIN QUERY PLAN ");
     written->columns.clear();
-    written->modifying_ctes.clear();
+    if (runs && written->merge) return refuse("0A000", "EXPLAIN ANALYZE of MERGE is not supported", "leave ANALYZE out");
+    written->modifying_ctes.clear(), written->merge.reset(), written->calls.reset();
     return written;
   }
 
@@ -271,7 +277,7 @@ class QueryReader {
       if (!before.empty() && own != before) return std::unexpected(error);  // other columns have DEFAULT in all its rows
       (out.sql += before.empty() ? own : ", ") += s.cut({rows.front().first - 1, rows.back().last + 1});
       before = own, behind = s.text.substr(s.tokens[rows.back().last].end());
-      out.columns = std::move(written->columns), out.head = written->head;
+      out.columns = std::move(written->columns), out.head = written->head, out.view_paths = written->view_paths;
       out.parameters.merge(written->parameters);
     }
     out.sql += behind;
@@ -336,8 +342,8 @@ class QueryReader {
 }  // namespace
 
 bool is_query(std::string_view statement) {
-  return is_among(verb_of(statement),
-                  {"SELECT", "UPDATE", "INSERT", "DELETE", "WITH", "VALUES", "TABLE", "(", "REPLACE", "EXPLAIN", "CALL"});
+  return is_among(verb_of(statement), {"SELECT", "UPDATE", "INSERT", "DELETE", "WITH", "VALUES", "TABLE", "(", "REPLACE",
+                                       "EXPLAIN", "CALL", "MERGE"});
 }
 
 SqlResult<Written> read_query(const Reading& reading, SqlResult<Tree> tree, bool view) {

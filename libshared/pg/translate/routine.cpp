@@ -209,12 +209,9 @@ SqlResult<Routine> Routine::read(std::string definition) {
   if (node["returnType"]) out.returns = out.table ? "" : written_type(node["returnType"], stored->text);
   else if (!out.columns.empty()) out.returns = out.columns.size() == 1 ? out.columns.front().type : "record";
   else if (out.procedure) out.returns = "void";
-  if (node["sql_body"] && !node["sql_body"].is("ReturnStmt"))
-    return refuse("0A000", "BEGIN ATOMIC is not supported", "write AS $$ ... $$");
-  if (node["sql_body"])
-    out.language = "sql", out.body = "SELECT " + stored->text.substr(SourceText{stored->text}.begin_of(node["sql_body"]));
+  if (node["sql_body"]) out.language = "sql", out.body = BodyLayout::of(SourceText{stored->text}, node["sql_body"]).script;
   if (out.language.empty()) return refuse("42P13", "no language specified");
-  if (out.body.empty()) return refuse("42P13", "no function body specified");
+  if (out.body.empty() && !node["sql_body"]) return refuse("42P13", "no function body specified");
   if (out.language != "sql" && out.language != "plpgsql")
     return refuse("0A000", "functions in " + out.language + " are not supported", "write it in sql or plpgsql");
   return out;
@@ -362,8 +359,10 @@ std::string TriggerCommand::condition_with(int64_t tableoid) const {
 std::string TriggerCommand::text_in_place_of(const sql::Trigger& trigger) const {
   const auto is_it = [&](const std::string& event) { return event.starts_with(descriptor_of(trigger).event); };
   const auto event = std::ranges::find_if(events, is_it);
-  return sql::with_trigger_state(create_text(event == events.end() ? events.front() : *event, false),
-                                 descriptor_of(trigger).is_disabled);
+  sql::TriggerMarks marks = descriptor_of(trigger).marks;
+  if (!marks.partition.empty()) marks.partition = table;
+  return sql::placed_trigger(create_text(event == events.end() ? events.front() : *event, false),
+                             marks.partition.empty() ? table : trigger.table, marks);
 }
 
 std::string shown_columns(const std::vector<Routine::Column>& columns) {

@@ -34,7 +34,13 @@ std::string with_temporary_names(std::string_view statement, const Reading& read
 
 bool names_temporary(std::string_view query, const sql::Schema& schema) {
   const sql::ParsedStatement s = sql::parse_statement(query);
-  return std::ranges::any_of(sql::sources_of(s),
+  const auto reads_sequence = [&](const sql::SyntaxNode& node) {
+    return node.is(sql::NodeKind::call) && s.is_any(node.token, {"sequence_last_value", "nextval", "currval"}) &&
+           node.children.size() == 1 && node[0].is(sql::NodeKind::literal) &&
+           has_temporary(schema, sql::unquote(s.name(node[0].token)));
+  };
+  return std::ranges::any_of(s.tree().nodes(), reads_sequence) ||
+         std::ranges::any_of(sql::sources_of(s),
                              [&](const sql::SourceName& one) { return has_temporary(schema, s.name(one.name)); });
 }
 

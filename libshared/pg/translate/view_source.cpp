@@ -76,7 +76,7 @@ std::optional<sql::ViewText> adopted_view(const sql::ViewText& view, Reading rea
   reading.callees = &callees;
   const auto again = stored_query(view.query.source.empty() ? view.sql : view.query.source, reading, true);
   if (!again || !sql::still_means(view, again->sql, reading.schema, lists_all_columns(view.query.source))) return std::nullopt;
-  auto bound = bound_view({view.name, view.columns, {again->source}}, reading, view.sql);
+  auto bound = bound_view({view.name, view.columns, {again->source}, {}, {}, view.options}, reading, view.sql);
   return bound ? std::optional{*std::move(bound)} : std::nullopt;
 }
 

@@ -25,13 +25,27 @@ std::string host_bits(const Address& address, int count = 128) {
 
 std::optional<Address> Address::of(std::string_view text, bool network) {
   const size_t slash = text.find('/');
-  std::string host{text.substr(0, slash)};
-  const bool six = host.contains(':');
-  const int size = six ? 16 : 4, given = network && !six ? static_cast<int>(std::ranges::count(host, '.')) + 1 : size;
-  for (int octets = given; octets < size; ++octets) host += ".0";
-  Address out{Bytes(size, '\0'), slash == text.npos ? given * 8 : number_in<int>(text.substr(slash + 1)).value_or(-1), network};
-  if (inet_pton(six ? AF_INET6 : AF_INET, host.c_str(), out.host.data()) != 1 || out.prefix < 0 || out.prefix > size * 8)
-    return std::nullopt;
+  const std::string host{text.substr(0, slash)};
+  const bool six = host.contains(':'), has_prefix = slash != text.npos;
+  Address out{Bytes(six ? 16 : 0, '\0'),
+              has_prefix ? number_in<int>(text.substr(slash + 1)).value_or(-1)
+              : six      ? 128
+                         : 32,
+              network};
+  if (six && inet_pton(AF_INET6, host.c_str(), out.host.data()) != 1) return std::nullopt;
+  if (!six) {
+    for (const std::string_view digits : split_at(host, ".")) {
+      const auto octet = number_in<uint8_t>(digits);
+      if (!octet || out.host.size() == 4) return std::nullopt;
+      out.host += static_cast<char>(*octet);
+    }
+    const int given = 8 * static_cast<int>(out.host.size()), first = static_cast<uint8_t>(out.host.front());
+    const int of_class = first >= 240 ? 32 : first >= 224 ? 8 : first >= 192 ? 24 : first >= 128 ? 16 : 8;
+    if (network && !has_prefix) out.prefix = first == 224 && given == 8 ? 4 : std::max(given, of_class);
+    if (!network && out.prefix / 8 > given / 8) return std::nullopt;
+    out.host.resize(4);
+  }
+  if (out.prefix < 0 || out.prefix > 8 * std::ssize(out.host)) return std::nullopt;
   if (network && host_bits(out).find('1', out.prefix) != std::string::npos)
     return std::nullopt;  // it has nothing behind its prefix
   return out;
@@ -64,7 +78,9 @@ bool Address::contains(const Address& other, bool or_same) const {
 }
 
 std::optional<Bytes> hardware_address_bytes(std::string_view text) {
-  std::string digits{text};
+  std::string digits;
+  const auto parts = split_at(text, text.contains(':') ? ":" : "-");
+  for (const std::string_view part : parts) digits.append(parts.size() == 6 && part.size() == 1 ? "0" : "").append(part);
   std::erase_if(digits, [](char c) { return c == ':' || c == '-' || c == '.'; });
   const Bytes bytes = bytea_of("\\x" + digits).value_or("");
   return digits.size() == 12 && bytes.size() == 6 ? std::optional{bytes} : std::nullopt;

@@ -18,7 +18,7 @@ namespace {
 
 /// How many digits a numeric has before its point, and behind it.
 std::pair<int32_t, int32_t> numeric_places(int32_t modifier) {
-  const int32_t scale = (modifier - 4) & 0x7ff;
+  const int32_t scale = signed_scale(modifier - 4);
   return {((modifier - 4) >> 16) - scale, scale};
 }
 
@@ -57,6 +57,9 @@ class ColumnConversion {
   SqlResult<codec::Value> of_text(std::string_view text) const {
     if (element_ != oid::unknown && type_.oid != oid::int2vector && type_.oid != oid::oidvector) return of_array(text);
     if (is_enumeration(type_.oid) || is_composite(type_.oid)) return of_made_type(std::string{text});
+    // Dumps may have what releases took for JSON, such as 007.
+    if (auto json = type_.oid == oid::json || type_.oid == oid::jsonb ? jsonb_text(text) : std::nullopt)
+      return type_.oid == oid::jsonb ? *std::move(json) : std::string{text};
     return take_fitted(text, type_, Format::text);
   }
 

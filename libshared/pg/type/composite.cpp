@@ -35,6 +35,20 @@ SqlResult<std::string> attribute_value(const sql::Schema& schema, std::string_vi
   return text_of_value(type.oid, codec::to_view(*value));
 }
 
+/// nullopt: only SQLite knows the types of its columns.
+std::optional<Composite> row_of_view(const sql::View& view, const sql::Schema& schema) {
+  const sql::ViewText& text = sql::query_of(view);
+  const std::vector<std::string> names = text.column_names();
+  if (!text.is_bound()) return std::nullopt;
+  Composite out{.name = view.name, .attributes = {}};
+  for (const sql::ViewText::Result& one : text.results) {
+    const auto made = made_type(schema, one.type);
+    std::string type = made ? made->name : type_words(one.type == oid::unknown ? uint32_t{oid::text} : one.type, one.modifier);
+    out.attributes.push_back({names.at(out.attributes.size()), type.append(made && made->array ? "[]" : "")});
+  }
+  return out;
+}
+
 }  // namespace
 
 std::string record_text(const RecordFields& fields) {
@@ -71,6 +85,8 @@ std::optional<Composite> Composite::find(const sql::Schema& schema, uint32_t typ
     if (type_of_composite(view.name) == type) return of(view);
   for (const auto& [id, table] : schema.tables)
     if (type_of_composite(table.name) == type) return of(table, schema);
+  for (const auto& [id, view] : schema.views)
+    if (type_of_composite(view.name) == type) return row_of_view(view, schema);
   return std::nullopt;
 }
 
@@ -159,7 +175,7 @@ DeclaredType type_written(const sql::Schema& schema, std::string_view written, s
                                                             : as_declared(one);
   const uint32_t known = made ? made->type : checked_type(own);
   if (known == oid::unknown) return {};
-  if (bracket != written.npos) return {array_type_of(known).oid, -1};
+  if (bracket != written.npos) return {array_type_of(known).oid, made ? -1 : declared_type(own).modifier};
   return {known, made ? -1 : declared_type(own).modifier};
 }
 

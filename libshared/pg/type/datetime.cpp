@@ -9,6 +9,7 @@
 #include <cstdlib>
 
 #include "pg/type/scan.hpp"
+#include "pg/type/zone.hpp"
 
 namespace ddb::pg {
 
@@ -175,6 +176,14 @@ std::optional<int64_t> time_number(std::string_view text) {
   const auto time = take_time(text);
   return time && text.empty() && *time <= day_microseconds ? time : std::nullopt;
 }
+
+std::optional<ZonedTime> ZonedTime::of(std::string_view text) {
+  const auto clock = take_time(text), zone = take_zone(text);
+  if (!clock || !zone || !text.empty()) return std::nullopt;
+  return ZonedTime{*clock, static_cast<int32_t>(*zone / 1'000'000)};
+}
+
+std::string ZonedTime::text() const { return time_text(time) + offset_text(ahead); }
 
 bool has_zone(std::string_view moment) {
   const size_t time = moment.find_first_of(" T", 10);

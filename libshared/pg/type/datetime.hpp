@@ -60,6 +60,17 @@ struct MomentParts {
   CalendarDay date;
 };
 
+/// A value of timetz.
+struct ZonedTime {
+  int64_t time = 0;   // microseconds since midnight
+  int32_t ahead = 0;  // seconds east of UTC
+
+  /// Of "12:34:56+01"; without a zone it is of UTC. nullopt: it is none.
+  static std::optional<ZonedTime> of(std::string_view text);
+  std::string text() const;
+  int64_t in_utc() const { return time - int64_t{ahead} * 1'000'000; }  // maybe of another day
+};
+
 /// To so many digits of a second, from 0 to 6; halves go away from zero.
 int64_t rounded_microseconds(int64_t microseconds, int places);
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
+#include <vector>
 
 #include "base/assert.hpp"
 #include "pg/type/scan.hpp"
@@ -38,20 +39,31 @@ std::string sum(std::string_view a, std::string_view b, int sign = 1) {
   return without_zeros(std::move(out));
 }
 
+/// Nine digits at a time.
 std::string product(std::string_view a, std::string_view b) {
-  std::string out(a.size() + b.size(), '\0');
-  for (size_t i = a.size(); i-- > 0;) {
-    sql::spend(b.size());
-    int carry = 0;
-    for (size_t j = b.size(); j-- > 0;) {
-      const int digit = out[i + j + 1] + (a[i] - '0') * (b[j] - '0') + carry;
-      out[i + j + 1] = static_cast<char>(digit % 10);
-      carry = digit / 10;
+  constexpr size_t width = 9;
+  constexpr uint64_t base = 1'000'000'000;
+  const auto limbs_of = [](std::string_view digits) {  // the lowest first
+    std::vector<uint64_t> limbs((digits.size() + width - 1) / width);
+    for (size_t left = digits.size(); const char digit : digits) {
+      uint64_t& limb = limbs[--left / width];
+      limb = 10 * limb + static_cast<uint64_t>(digit - '0');
     }
-    DDB_ASSERT(out[i] + carry <= 9);
-    out[i] = static_cast<char>(out[i] + carry);
+    return limbs;
+  };
+  const std::vector<uint64_t> x = limbs_of(a), y = limbs_of(b);
+  std::vector<uint64_t> total(x.size() + y.size());
+  for (size_t i = 0; i < x.size(); ++i) {
+    sql::spend(y.size());
+    for (size_t j = 0; j < y.size(); ++j) {
+      total[i + j] += x[i] * y[j];
+      total[i + j + 1] += total[i + j] / base;
+      total[i + j] %= base;
+    }
   }
-  for (char& digit : out) digit = static_cast<char>(digit + '0');
+  std::string out(total.size() * width, '0');
+  for (size_t i = 0; i < out.size(); total[i++ / width] /= 10)
+    out[out.size() - 1 - i] = static_cast<char>('0' + total[i / width] % 10);
   return without_zeros(std::move(out));
 }
 
@@ -163,18 +175,16 @@ Decimal Decimal::plus(const Decimal& other) const {
 }
 
 Decimal Decimal::times(const Decimal& other) const {
-  const Decimal out{minus_ != other.minus_, product(digits_, other.digits_), scale_ + other.scale_};
-  return out.scale_ > scale_max ? out.rounded(scale_max) : out;
+  return {minus_ != other.minus_, product(digits_, other.digits_), scale_ + other.scale_};
 }
 
 Decimal Decimal::divided_by(const Decimal& divisor, int scale) const {
   // One digit more than wanted, by which it is rounded.
   const int shift = scale + 1 + divisor.scale_ - scale_;
   std::string dividend = digits_;
-  std::string by = divisor.digits_;
-  if (!dividend.empty()) (shift >= 0 ? dividend : by).append(static_cast<size_t>(std::abs(shift)), '0');
+  if (!dividend.empty()) dividend.resize(static_cast<size_t>(std::max<int64_t>(std::ssize(dividend) + shift, 0)), '0');
   std::string rest;
-  return Decimal{minus_ != divisor.minus_, quotient(dividend, by, rest), scale + 1}.rounded(scale);
+  return Decimal{minus_ != divisor.minus_, quotient(dividend, divisor.digits_, rest), scale + 1}.rounded(scale);
 }
 
 /// select_div_scale() of numeric.c, whose digits are to base 10000.
@@ -191,7 +201,7 @@ Decimal Decimal::divided_by(const Decimal& divisor) const {
   const auto [weight, digit] = first(*this);
   const auto [divisor_weight, divisor_digit] = first(divisor);
   const int places = weight - divisor_weight - (digit <= divisor_digit ? 1 : 0);
-  return divided_by(divisor, std::clamp(std::max({16 - places * group, scale_, divisor.scale_}), 0, scale_max));
+  return divided_by(divisor, std::clamp(std::max({16 - places * group, scale_, divisor.scale_}), 0, rounded_scale_max));
 }
 
 Decimal Decimal::remainder(const Decimal& divisor) const {
@@ -206,19 +216,19 @@ Decimal Decimal::square_root() const {
   const int exponent = whole_digits() - 1;
   const int weight = digits_.empty() ? 0 : exponent >= 0 ? exponent / group : -((group - 1 - exponent) / group);
   const int places = weight >= 0 ? weight * group / 2 + 1 : 1 - (1 - weight * group) / 2;
-  const int scale = std::clamp(std::max(16 - places, scale_), 0, scale_max);
+  const int scale = std::clamp(std::max(16 - places, scale_), 0, rounded_scale_max);
   if (digits_.empty()) return {false, {}, scale};
   // Newton's method from above: it falls until it is there.
   const int exact = scale + 2;
   Decimal root = power_of_ten(std::max(whole_digits(), 0) / 2 + 1);
-  for (;;) {
+  while (!root.is_zero()) {
     const Decimal next = root.plus(divided_by(root, exact)).divided_by(Decimal{2}, exact);
     if (next >= root) break;
     root = next;
   }
   // Its last digits are rounded already, so a half there may be a little less.
   const Decimal rounded = root.rounded(scale), half = rounded.minus({false, "5", scale + 1});
-  return half.times(half) > *this ? rounded.minus({false, "1", scale}) : rounded;
+  return !rounded.is_zero() && half.times(half) > *this ? rounded.minus({false, "1", scale}) : rounded;
 }
 
 std::strong_ordering Decimal::operator<=>(const Decimal& other) const {

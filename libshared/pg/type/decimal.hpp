@@ -13,7 +13,8 @@ namespace ddb::pg {
 
 class Decimal {
  public:
-  static constexpr int scale_max = 1000;  // digits behind the point, and before it
+  static constexpr int scale_max = 16'383;        // digits behind the point, and before it, which is as far as keys sort
+  static constexpr int rounded_scale_max = 1000;  // of quotients, roots, powers and logarithms
 
   Decimal() = default;  // 0
   explicit Decimal(int64_t whole);
@@ -63,10 +64,7 @@ class Decimal {
   int scale_ = 0;
 };
 
-// Powers and logarithms are rounded to the scale that PostgreSQL 15 chooses for them.
-
-/// They fail where PostgreSQL's do, and for a result of more digits than this. A whole power from 0 to 1000 has no such limit.
-constexpr int power_digits_max = 50;
+// Powers and logarithms are rounded to the scale that PostgreSQL 15 chooses for them, and fail where its own do.
 
 Result<Decimal> decimal_power(const Decimal& base, const Decimal& exponent);
 Result<Decimal> decimal_exp(const Decimal& number);

@@ -28,6 +28,8 @@ constexpr std::array built_in_extensions{
     Extension{"btree_gist", 16'392, "1.7", "plain types in gist indexes"},
     Extension{"btree_gin", 16'393, "1.3", "plain types in gin indexes"},
     Extension{"bloom", 16'394, "1.0", "bloom as the method of an index"},
+    Extension{"fuzzystrmatch", 16'395, "1.1", "distances and sounds of words"},
+    Extension{"tsm_system_rows", 16'396, "1.0", "samples of a given number of rows"},
 };
 
 }  // namespace

@@ -17,8 +17,6 @@ namespace ddb::pg {
 
 namespace {
 
-constexpr double amount_max = 1e9;  // of any unit: hours, the longest that count in microseconds, stay within 64 bits
-
 struct Unit {
   std::string_view name;
   Interval length;
@@ -84,7 +82,7 @@ std::optional<int64_t> clock_of(std::string_view word, bool of_minutes) {
   // There may be more hours than a day has.
   const size_t colon = word.find(':');
   int64_t hours = number_in<int64_t>(word.substr(0, colon)).value_or(INT64_MAX);
-  if (colon == word.npos || hours >= INT64_MAX / 3'600'000'000) return std::nullopt;
+  if (colon == word.npos || hours < 0 || hours > INT64_MAX / 3'600'000'000) return std::nullopt;
   std::string behind{word.substr(colon)};
   const bool minutes = behind.find(':', 1) == behind.npos && (of_minutes || behind.contains('.'));  // 05:06.7
   if (minutes && hours > 59) return std::nullopt;
@@ -93,68 +91,97 @@ std::optional<int64_t> clock_of(std::string_view word, bool of_minutes) {
     if (const size_t digits = std::min(behind.find_first_of(":.", at + 1), behind.size()) - at - 1; digits < 2)
       behind.insert(at + 1, 2 - digits, '0');
   const auto rest = time_number("00" + behind);
-  if (!rest) return std::nullopt;
-  const int64_t time = hours * 3'600'000'000 + *rest;
-  return negative ? -time : time;
+  const int64_t sign = negative ? -1 : 1;
+  int64_t time = 0;
+  if (!rest || __builtin_add_overflow(sign * hours * 3'600'000'000, sign * *rest, &time)) return std::nullopt;
+  return time;
 }
 
 /// So much of a unit: what is left of years goes to months, of months to days, and of weeks and days to hours.
-std::optional<Interval> amount_of(const Interval& unit, double amount) {
-  if (std::abs(amount) > amount_max) return std::nullopt;
-  if (unit.months >= 12) return Interval{std::llrint(static_cast<double>(unit.months) * amount), 0, 0};
-  return times(unit, amount);
+std::optional<Interval> amount_of(const Interval& unit, int64_t whole, double fraction) {
+  Interval out;
+  if (__builtin_mul_overflow(unit.months, whole, &out.months) || __builtin_mul_overflow(unit.days, whole, &out.days) ||
+      __builtin_mul_overflow(unit.microseconds, whole, &out.microseconds))
+    return std::nullopt;
+  if (fraction == 0) return out;
+  if (unit.months >= 12) return plus(out, {std::llrint(fraction * static_cast<double>(unit.months)), 0, 0});
+  double in_days = 0;
+  const double rest = unit.microseconds != 0
+                          ? fraction * static_cast<double>(unit.microseconds)
+                          : std::modf(fraction * static_cast<double>(unit.months * 30 + unit.days), &in_days) * day_microseconds;
+  const double rounded = std::copysign(std::ceil(std::abs(rest) - 0.5), rest);  // halves go towards zero
+  return plus(out, {0, static_cast<int64_t>(in_days), static_cast<int64_t>(rounded)});
 }
 
 /// "3", "-1.5"; "1-2" of years and months.
 std::optional<Interval> number_of(std::string_view text, const Unit& unit) {
-  const bool negative = text.starts_with('-');
+  const int sign = text.starts_with('-') ? -1 : 1;
   take_prefix(text, "+");
-  const size_t dash = text.find('-', 1);
-  if (dash == text.npos) {
-    const auto amount = number_in<double>(text);
-    return amount ? amount_of(unit.length, *amount) : std::nullopt;
+  const size_t end = std::min({text.find('-', 1), text.find('.'), text.size()});
+  const auto whole = end == 0 ? 0 : number_in<int64_t>(text.substr(0, end));
+  text.remove_prefix(end);
+  if (!whole) return std::nullopt;
+  if (!take_prefix(text, "-")) {
+    const auto fraction = text.size() < 2 ? 0 : number_in<double>(text);
+    return fraction ? amount_of(unit.length, *whole, sign * *fraction) : std::nullopt;
   }
-  const auto years = number_in<int64_t>(text.substr(0, dash)), months = number_in<int64_t>(text.substr(dash + 1));
-  if (!years || !months || *months < 0 || *months > 11 || std::abs(static_cast<double>(*years)) > amount_max) return std::nullopt;
-  return Interval{*years * 12 + (negative ? -*months : *months), 0, 0};
+  const int64_t months = number_in<int64_t>(text).value_or(-1);
+  if (months < 0 || months > 11 || !std::in_range<int32_t>(*whole)) return std::nullopt;
+  return Interval{*whole * 12 + sign * months, 0, 0};
 }
 
-/// Behind the P of ISO 8601, too: "0001-02-03T04:05:06", "00010203T040506".
-std::optional<Interval> iso_digits_of(std::string_view text) {
-  const size_t time_at = std::min(text.find('T'), text.size());
-  std::array<int64_t, 6> n{};
-  const auto read = [&](std::string_view part, std::string_view mark, size_t first) {
-    const bool marked = part.contains(mark);
-    for (size_t i = first; i < first + 3; ++i) {
-      const size_t size = i == 0 ? 4 : 2;
-      if ((i > first && marked && !take_prefix(part, mark)) || part.size() < size) return false;
-      const auto number = number_in<int64_t>(part.substr(0, size));
-      if (!number) return false;
-      n.at(i) = *number, part.remove_prefix(size);
-    }
-    return part.empty();
-  };
-  if (!read(text.substr(0, time_at), "-", 0) || (time_at < text.size() && !read(text.substr(time_at + 1), ":", 3)))
-    return std::nullopt;
-  return Interval{n[0] * 12 + n[1], n[2], ((n[3] * 60 + n[4]) * 60 + n[5]) * 1'000'000};
-}
-
-/// Behind the P of ISO 8601: numbers with their letters, of which M means minutes behind a T.
-std::optional<Interval> iso_interval_of(std::string_view text) {
-  static constexpr std::array names{"year", "month", "week", "day", "hour", "minute", "second"};
+/// The date of an interval of ISO 8601, "1Y2M3D", "0001-02-03" or "00010203"; or its time, "4H5M6S", "04:05:06" or "040506".
+std::optional<Interval> iso_half_of(std::string_view text, bool time) {
+  static constexpr std::array names{"year", "month", "day", "week", "hour", "minute", "second"};
+  const std::string_view letters = time ? "HMS" : "YMDW";
   std::optional<Interval> sum = Interval{};
-  bool time = false;
-  do {
-    time = time || take_prefix(text, "T");
-    const auto amount =
-        number_in<double>(take_while(text, [](char c) { return sql::is_digit(c) || c == '+' || c == '-' || c == '.'; }));
-    const size_t unit = text.empty() ? text.npos : std::string_view{"YMWDHMS"}.find(text.front(), time ? 4 : 0);
-    if (!amount || unit >= (time ? 7 : 4)) return std::nullopt;
-    const auto part = amount_of(unit_length(names.at(unit)), *amount);
-    sum = part ? plus(*sum, *part) : std::nullopt;
-    text.remove_prefix(1);
-  } while (sum && !text.empty());
+  const auto add = [&](size_t unit, double amount) {
+    const auto part =
+        amount_of(unit_length(names.at(unit + (time ? 4 : 0))), static_cast<int64_t>(amount), amount - std::trunc(amount));
+    sum = sum && part ? plus(*sum, *part) : std::nullopt;
+  };
+  const bool has_letters = text.find_first_of(letters) != text.npos;
+  const size_t sign = text.starts_with('-') ? 1 : 0;
+  const bool is_packed = std::min(text.find_first_not_of("0123456789", sign), text.size()) - sign == (time ? 6u : 8u);
+  for (size_t place = 0; !text.empty(); ++place) {
+    if (!has_letters && place > 0 && (place > 2 || !take_prefix(text, time ? ":" : "-"))) return std::nullopt;
+    double amount = 0;
+    const auto [end, failed] = std::from_chars(text.begin(), text.end(), amount);
+    if (failed != std::errc{} || !(std::abs(amount) <= 1e15)) return std::nullopt;
+    text = {end, text.end()};
+    if (has_letters) {
+      if (text.empty() || !letters.contains(text.front())) return std::nullopt;
+      add(letters.find(text.front()), amount);
+      text.remove_prefix(1);
+    } else if (is_packed && place == 0 && text.empty()) {
+      add(0, std::trunc(amount / 10'000));
+      add(1, std::fmod(std::trunc(amount / 100), 100));
+      add(2, std::fmod(time ? std::trunc(amount) : amount, 100));
+      if (time && sum)
+        sum = plus(*sum, *amount_of({0, 0, 1}, 0, amount - std::trunc(amount)));  // PostgreSQL counts it in microseconds
+    } else {
+      add(place, amount);
+    }
+  }
   return sum;
+}
+
+/// Releases have stored more months and days than PostgreSQL's 32 bits hold: a billion years.
+bool is_readable(const std::optional<Interval>& interval) {
+  constexpr int64_t most = int64_t{1} << 36;
+  return interval && interval->months / most == 0 && interval->days / most == 0;
+}
+
+/// "1:02:03.5", without a sign.
+std::string unsigned_clock(int64_t length, int hour_digits) {
+  constexpr int64_t hour = 3'600'000'000;
+  return fmt::format("{:0{}}{}", std::abs(length / hour), hour_digits, time_text(std::abs(length % hour)).substr(2));
+}
+
+/// "-3.5", of less than a minute.
+std::string seconds_text(int64_t length) {
+  const std::string clock = time_text(std::abs(length));
+  return (length < 0 ? "-" : "") + clock.substr(clock[6] == '0' ? 7 : 6);
 }
 
 }  // namespace
@@ -218,7 +245,7 @@ std::optional<Interval> scaled(const Interval& interval, const std::function<dou
   const double months = scale(static_cast<double>(interval.months));
   const double days = scale(static_cast<double>(interval.days));
   constexpr double longest = 9e18;
-  if (!(std::abs(months) < longest && std::abs(days) < longest)) return std::nullopt;
+  if (!(std::abs(months) <= 0x1p31 && std::abs(days) <= 0x1p31)) return std::nullopt;
   const double of_months = round((months - std::trunc(months)) * 30);
   double seconds = round((days - std::trunc(days) + of_months - std::trunc(of_months)) * 86'400);
   double whole_days = std::trunc(days) + std::trunc(of_months);
@@ -232,6 +259,7 @@ std::optional<Interval> scaled(const Interval& interval, const std::function<dou
 }
 
 std::optional<Interval> times(const Interval& interval, double factor) {
+  if (factor == -1) return amount_of(interval, -1, 0);  // a double lacks digits of long ones
   return scaled(interval, [&](double part) { return part * factor; });
 }
 std::optional<Interval> divided(const Interval& interval, double divisor) {
@@ -239,13 +267,18 @@ std::optional<Interval> divided(const Interval& interval, double divisor) {
 }
 
 /// By the rules of PostgreSQL's DecodeInterval(): from the end on, for units stand behind their numbers.
-std::optional<Interval> interval_of(std::string_view text, int32_t modifier) {
-  if (text.starts_with('P')) {
-    const auto found = iso_interval_of(text.substr(1));
-    return found ? found : iso_digits_of(text.substr(1));
+std::optional<Interval> interval_of(std::string_view text, int32_t modifier, bool spreads_sign) {
+  if (text.size() > 1 && take_prefix(text, "P")) {
+    const auto date = iso_half_of(take_while(text, [](char c) { return c != 'T'; }), false);
+    const auto time = take_prefix(text, "T") ? iso_half_of(text, true) : Interval{};
+    return is_readable(date) && time ? plus(*date, *time) : std::nullopt;
   }
-  const auto fields = written_fields(text);
-  if (!fields) return std::nullopt;
+  auto fields = written_fields(text);
+  if (!fields || fields->empty()) return std::nullopt;
+  if (spreads_sign && fields->front().text.starts_with('-') &&
+      std::ranges::count(*fields, WrittenField::Kind::zone, &WrittenField::kind) == 1)
+    for (WrittenField& field : *fields)
+      if (field.kind != WrittenField::Kind::word && field.kind != WrittenField::Kind::zone) field.text.insert(0, "-0");
   const Unit* unit = &last_field(modifier);
   std::vector<const Interval*> taken;  // each unit stands there once
   std::optional<Interval> sum = Interval{};
@@ -271,7 +304,7 @@ std::optional<Interval> interval_of(std::string_view text, int32_t modifier) {
     sum = plus(*sum, *part);
     if (*kind == unit_of("hour")->length) unit = unit_of("day");
   }
-  if (!any || !sum) return std::nullopt;
+  if (!any || !is_readable(sum)) return std::nullopt;
   return back ? times(*sum, -1) : sum;
 }
 
@@ -289,8 +322,9 @@ std::string interval_text(const Interval& interval) {
   put(interval.months % 12, "mon", "mons");
   put(interval.days, "day", "days");
   if (interval.microseconds == 0 && !out.empty()) return out;
-  const int64_t length = interval.microseconds < 0 ? -std::max(interval.microseconds, -INT64_MAX) : interval.microseconds;
-  return out + (out.empty() ? "" : " ") + (interval.microseconds < 0 ? "-" : behind_minus ? "+" : "") + time_text(length);
+  const std::string clock =
+      interval.microseconds < 0 ? unsigned_clock(interval.microseconds, 2) : time_text(interval.microseconds);
+  return out + (out.empty() ? "" : " ") + (interval.microseconds < 0 ? "-" : behind_minus ? "+" : "") + clock;
 }
 
 std::string iso_interval_text(const Interval& interval) {
@@ -308,10 +342,37 @@ std::string iso_interval_text(const Interval& interval) {
   put(interval.microseconds / (60 * minute), 'H');
   put(interval.microseconds / minute % 60, 'M');
   if (rest == 0 && !out.ends_with('T')) return out;
-  std::string seconds = fmt::format("{}{}.{:06}", rest < 0 ? "-" : "", std::abs(rest) / 1'000'000, std::abs(rest) % 1'000'000);
-  seconds.erase(seconds.find_last_not_of('0') + 1);
-  if (seconds.ends_with('.')) seconds.pop_back();
-  return out + seconds + "S";
+  return out + seconds_text(rest) + "S";
+}
+
+std::string standard_interval_text(const Interval& interval) {
+  const auto [least, most] = std::minmax({interval.months, interval.days, interval.microseconds});
+  if (least == 0 && most == 0) return "0";
+  const std::string calendar = fmt::format("{}-{}", std::abs(interval.months / 12), std::abs(interval.months % 12));
+  const std::string clock = unsigned_clock(interval.microseconds, 1);
+  const auto sign = [](int64_t part) { return part < 0 ? '-' : '+'; };
+  if ((least < 0 && most > 0) || (interval.months != 0 && (interval.days != 0 || interval.microseconds != 0)))
+    return fmt::format("{}{} {:+} {}{}", sign(interval.months), calendar, interval.days, sign(interval.microseconds), clock);
+  if (interval.days != 0) return fmt::format("{} {}", interval.days, clock);
+  return (least < 0 ? "-" : "") + (interval.months != 0 ? calendar : clock);
+}
+
+std::string verbose_interval_text(const Interval& interval) {
+  constexpr int64_t minute = 60'000'000;
+  const bool ago = (interval.months != 0 ? interval.months : interval.days != 0 ? interval.days : interval.microseconds) < 0;
+  std::string out;
+  const auto put = [&](int64_t amount, std::string_view unit) {
+    const auto shown = __int128_t{amount} * (ago ? -1 : 1);
+    if (amount != 0) out += fmt::format(" {} {}{}", shown, unit, shown == 1 ? "" : "s");
+  };
+  put(interval.months / 12, "year");
+  put(interval.months % 12, "mon");
+  put(interval.days, "day");
+  put(interval.microseconds / (60 * minute), "hour");
+  put(interval.microseconds / minute % 60, "min");
+  if (const int64_t rest = interval.microseconds % minute; rest != 0)
+    out += fmt::format(" {} sec{}", seconds_text(ago ? -rest : rest), std::abs(rest) == 1'000'000 ? "" : "s");
+  return fmt::format("@{}{}", out.empty() ? " 0" : out, ago ? " ago" : "");
 }
 
 std::optional<int64_t> moved(int64_t moment, const Interval& by) {

@@ -31,12 +31,16 @@ Interval in_whole_units(const Interval& interval, const Interval& unit);
 Interval within_fields(Interval interval, int32_t modifier);
 
 /// Of "1 year 2 mons 3 days 04:05:06.7", "90 minutes", "-1.5 hours", "1-2" (years and months), "P1Y2M3DT4H5M6.7S". A number without a unit
-/// counts the modifier's last field.
-std::optional<Interval> interval_of(std::string_view text, int32_t modifier = -1);
+/// counts the modifier's last field. `spreads_sign`: a leading minus that is the only sign is that of all fields, as in the SQL standard.
+std::optional<Interval> interval_of(std::string_view text, int32_t modifier = -1, bool spreads_sign = false);
 /// "1 year 2 mons 3 days 04:05:06.7"; "00:00:00" of nothing.
 std::string interval_text(const Interval& interval);
 /// "P1Y2M3DT4H5M6.7S"; "PT0S" of nothing.
 std::string iso_interval_text(const Interval& interval);
+/// "1-2", "3 4:05:06.7", or "+1-2 +3 +4:05:06.7" where the SQL standard has no form.
+std::string standard_interval_text(const Interval& interval);
+/// "@ 1 year 2 mons 3 days 4 hours 5 mins 6.7 secs ago"
+std::string verbose_interval_text(const Interval& interval);
 
 /// In microseconds, for comparisons: a month has 30 days there.
 long double length_of(const Interval& interval);

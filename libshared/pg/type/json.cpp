@@ -11,6 +11,7 @@
 
 #include "codec/decimal_order.hpp"
 #include "pg/type/decimal.hpp"
+#include "pg/type/scan.hpp"
 #include "sql/parse/long_call.hpp"
 
 namespace ddb::pg {
@@ -51,6 +52,39 @@ void append_string(std::string& out, std::string_view text) {
     else out += c;
   }
   out += '"';
+}
+
+/// False: it lacks a digit, or has a leading zero.
+bool take_json_number(std::string_view& text) {
+  take_prefix(text, "-");
+  const std::string_view whole = take_while(text, sql::is_digit);
+  if (whole.empty() || (whole.size() > 1 && whole.front() == '0')) return false;
+  if (take_prefix(text, ".") && take_while(text, sql::is_digit).empty()) return false;
+  if (!take_one_of(text, "eE")) return true;
+  take_one_of(text, "+-");
+  return !take_while(text, sql::is_digit).empty();
+}
+
+/// Finds the faults that parse_json() overlooks or does not name.
+SqlResult<void> check_json_tokens(std::string_view text, bool binary) {
+  constexpr int depth_max = 64;
+  int depth = 0;
+  bool in_string = false;
+  for (std::string_view rest = text; !rest.empty();) {
+    const char c = rest.front();
+    if (!in_string && (c == '-' || c == '.' || sql::is_digit(c))) {
+      if (!take_json_number(rest)) return invalid_input("json", text);
+      continue;
+    }
+    rest.remove_prefix(1);
+    if (c == '"') in_string = !in_string;
+    if (in_string && static_cast<unsigned char>(c) < 0x20) return invalid_input("json", text);
+    if (c == '\\' && binary && rest.starts_with("u0000")) return refuse("22P05", "unsupported Unicode escape sequence", "remove \\u0000");
+    if (c == '\\') take_one_of(rest, "\\\"");
+    if (!in_string) depth += c == '[' || c == '{' ? 1 : c == ']' || c == '}' ? -1 : 0;
+    if (depth > depth_max) return refuse("0A000", fmt::format("JSON nested more than {} deep is not supported", depth_max));
+  }
+  return {};
 }
 
 }  // namespace
@@ -127,6 +161,13 @@ std::string json_text(const Json& json) {
 std::optional<std::string> jsonb_text(std::string_view text) {
   const auto json = parse_json(text);
   return json ? std::optional{json_text(*json)} : std::nullopt;
+}
+
+SqlResult<std::string> json_input(std::string_view text, bool binary) {
+  if (auto checked = check_json_tokens(text, binary); !checked) return std::unexpected(checked.error());
+  const auto json = parse_json(text);
+  if (!json) return invalid_input("json", text);
+  return binary ? json_text(*json) : std::string{text};
 }
 
 std::optional<std::string> text_of_json(std::string_view json) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "codec/json.hpp"
+#include "pg/type/error.hpp"
 
 namespace ddb::pg {
 
@@ -45,6 +46,9 @@ std::string_view take_json_value(codec::JsonReader& in);
 
 /// As jsonb shows it: without the space that was written, members by the length of their names. nullopt: it is no JSON.
 std::optional<std::string> jsonb_text(std::string_view json);
+/// Checks a new value of json, or with `binary` of jsonb, and returns what is stored. The other functions also read what releases have stored,
+/// such as 007. 22P02; 22P05: \u0000 in jsonb; 0A000: it is nested more than 64 deep.
+SqlResult<std::string> json_input(std::string_view text, bool binary);
 /// What ->> gives of a value: a string without its quotes, nullopt of null.
 std::optional<std::string> text_of_json(std::string_view json);
 

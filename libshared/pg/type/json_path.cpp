@@ -7,10 +7,13 @@
 #include <cmath>
 #include <cstdlib>
 #include <deque>
+#include <map>
 #include <utility>
 
 #include "pg/type/decimal.hpp"
+#include "pg/type/json_time.hpp"
 #include "pg/type/numeric.hpp"
+#include "pg/type/types.hpp"
 #include "sql/parse/long_call.hpp"
 
 namespace ddb::pg {
@@ -55,8 +58,8 @@ bool find_in_layout(const Json& item, const Json& wanted, int64_t& place) {
 /// By the rules of PostgreSQL's executeItem() and its like (jsonpath_exec.c).
 class Walk {
  public:
-  Walk(const Json& root, const Json& variables, const JsonPath::Matches& matches, bool strict)
-      : root_{root}, variables_{variables}, matches_{matches}, strict_{strict}, forgiving_{!strict} {}
+  Walk(const Json& root, const Json& variables, const JsonPath::Matches& matches, const JsonPath::Offsets& offsets, bool strict)
+      : root_{root}, variables_{variables}, matches_{matches}, offsets_{offsets}, strict_{strict}, forgiving_{!strict} {}
 
   void item(const Step& step, const Json& at, Items& found) { item(step, at, found, !strict_); }
   std::optional<SqlError>& error() { return error_; }
@@ -185,7 +188,7 @@ class Walk {
   }
 
   void method(const Step& step, const Json& at, Items& found, bool unwrap) {
-    if (step.name == "type") return go_on(step, keep(text_item(json_type_names.at(static_cast<size_t>(at.kind)))), found);
+    if (step.name == "type") return go_on(step, keep(text_item(std::string{type_name(at)})), found);
     const bool array = at.kind == JsonKind::array;
     if (step.name == "size") {
       if (!array && strict_) return lacks("22039", "jsonpath item method .size() can only be applied to an array");
@@ -194,7 +197,22 @@ class Walk {
     if (unwrap && array) return each_element(step, at, found);
     if (step.name == "double") return as_double(step, at, found);
     if (step.name == "keyvalue") return key_values(step, at, found);
+    if (step.name == "datetime") return as_time(step, at, found);
     number_method(step, at, found);
+  }
+
+  bool is_string(const Json& one) const { return one.kind == JsonKind::text && !times_.contains(&one); }
+  std::string_view type_name(const Json& one) const {
+    return times_.contains(&one) ? type_of(times_.at(&one).type()).words : json_type_names.at(static_cast<size_t>(one.kind));
+  }
+
+  void as_time(const Step& step, const Json& at, Items& found) {
+    if (!is_string(at)) return fail("22031", "jsonpath item method .datetime() can only be applied to a string");
+    const auto time = step.left ? JsonTime::of(at.text, step.left->value.text) : JsonTime::of(at.text);
+    if (!time) return void(error_ = time.error());
+    const Json& shown = keep(text_item(time->text()));
+    times_.emplace(&shown, *time);
+    go_on(step, shown, found);
   }
 
   void number_method(const Step& step, const Json& at, Items& found) {
@@ -340,7 +358,7 @@ class Walk {
   Truth holds(const Step& step, const Json& left, const Json* right) {
     const auto as_truth = [](bool value) { return value ? Truth::yes : Truth::no; };
     if (step.kind == JsonStep::starts_with || step.kind == JsonStep::like_regex) {
-      if (left.kind != JsonKind::text || right->kind != JsonKind::text) return Truth::unknown;
+      if (!is_string(left) || !is_string(*right)) return Truth::unknown;
       if (step.kind == JsonStep::starts_with) return as_truth(left.text.starts_with(right->text));
       const auto found = matches_(left.text, right->text, step.name);
       if (!found) fail("0A000", "this regular expression of a jsonpath is not supported");
@@ -350,10 +368,20 @@ class Walk {
       if (left.kind != JsonKind::null && right->kind != JsonKind::null) return Truth::unknown;
       return as_truth(step.name == "<>");
     }
-    if (!left.is_scalar()) return Truth::unknown;
-    const auto a = decimal_of(left), b = decimal_of(*right);
-    const auto order = a && b ? *a <=> *b : compare_trees(left, *right);
-    return as_truth(step.name.contains(order < 0 ? '<' : order > 0 ? '>' : '='));
+    const auto order = order_of(left, *right);
+    return order ? as_truth(step.name.contains(*order < 0 ? '<' : *order > 0 ? '>' : '=')) : Truth::unknown;
+  }
+
+  /// Of two items of one kind. nullopt: they have no order.
+  std::optional<std::strong_ordering> order_of(const Json& left, const Json& right) {
+    if (!left.is_scalar() || is_string(left) != is_string(right)) return std::nullopt;
+    if (times_.contains(&left)) {
+      const auto order = times_.at(&left).compare(times_.at(&right), offsets_);
+      if (!order) error_ = order.error();
+      return order.value_or(std::nullopt);
+    }
+    const auto a = decimal_of(left), b = decimal_of(right);
+    return a && b ? *a <=> *b : compare_trees(left, right);
   }
 
   Truth exists(const Step& step, const Json& at) {
@@ -373,19 +401,22 @@ class Walk {
   const Json& root_;
   const Json& variables_;
   const JsonPath::Matches& matches_;
+  const JsonPath::Offsets& offsets_;
   bool strict_;
   bool forgiving_;
   const Json* current_ = &root_;
   int64_t last_ = -1;  // of the array whose subscripts are read
   std::deque<Json> made_;
+  std::map<const Json*, JsonTime> times_;  // those among made_ that only look like strings
   std::optional<SqlError> error_;
 };
 
 }  // namespace
 }  // namespace json_path
 
-JsonPath::Found JsonPath::find(const Json& root, const Json& variables, const Matches& matches, bool first) const {
-  json_path::Walk walk{root, variables, matches, strict};
+JsonPath::Found JsonPath::find(const Json& root, const Json& variables, const Matches& matches, bool first,
+                               const Offsets& offsets) const {
+  json_path::Walk walk{root, variables, matches, offsets, strict};
   json_path::Items found{.one = first && !strict};
   walk.item(*start, root, found);
   Found out;

@@ -220,7 +220,7 @@ class Parser {
         static constexpr std::array kinds{JsonStep::any, JsonStep::all, JsonStep::comparison, JsonStep::arithmetic,
                                           JsonStep::arithmetic};
         const bool truths = found <= ands;
-        const std::string name = symbol("!=") ? "<>" : token_.text;
+        const std::string name = symbol("!=") ? "<>" : symbol("=") ? "==" : token_.text;
         advance();
         StepPointer right = expression(found + 1);
         left = truths ? truth(std::move(left)) : value(std::move(left));
@@ -251,14 +251,23 @@ class Parser {
     left->name = token_.text;
     const size_t other = left->name.find_first_not_of("imsxq");
     if (other != std::string::npos) refuse_with("42601", "invalid input syntax for type jsonpath: unrecognized flag character");
-    else if (left->name.contains('x')) refuse_with("0A000", "XQuery \"x\" flag (expanded regular expressions) is not supported");
+    else if (left->name.contains('x') && !left->name.contains('q'))
+      refuse_with("0A000", "XQuery \"x\" flag (expanded regular expressions) is not supported");
     else advance();
     return true;
   }
 
+  StepPointer with_sign(const std::string& sign, StepPointer operand) {
+    const bool is_number = operand && !operand->next && operand->value.kind == JsonKind::number;
+    if (!is_number) return counted(made(JsonStep::sign, std::move(operand), {}, sign));
+    const std::string digits = operand->value.digits;
+    if (sign == "-") operand->value = number_item(digits.starts_with('-') ? digits.substr(1) : sign + digits);
+    return operand;
+  }
+
   StepPointer prefix() {
     for (const char* const sign : {"+", "-"})
-      if (accept(sign)) return counted(made(JsonStep::sign, value(expression(signs)), {}, sign));
+      if (accept(sign)) return with_sign(sign, value(expression(signs)));
     if (!accept("!")) return primary();
     StepPointer operand = accept("(") ? parenthesis() : accept_keyword("exists") ? exists() : nullptr;
     return made(JsonStep::negated, truth(std::move(operand)));
@@ -352,9 +361,10 @@ class Parser {
   StepPointer method(std::string name) {
     static constexpr std::array<std::string_view, 7> known{"type", "size", "double", "ceiling", "floor", "abs", "keyvalue"};
     name = sql::to_lower(name);
-    if (name == "datetime") return refuse_with("0A000", "datetime() of jsonpath is not supported"), nullptr;
-    expect(std::ranges::count(known, name) > 0 && accept("(") && accept(")"));
-    return made(JsonStep::method, {}, {}, std::move(name));
+    expect((name == "datetime" || std::ranges::count(known, name) > 0) && accept("("));
+    StepPointer pattern = name == "datetime" && token_.kind == TokenKind::text ? literal() : nullptr;
+    expect(accept(")"));
+    return made(JsonStep::method, std::move(pattern), {}, std::move(name));
   }
 
   /// [*], [0, 2 to last]

@@ -34,12 +34,15 @@ std::string money_text(int64_t cents) {
 }
 
 SqlResult<codec::Value> money_of_cents(int64_t cents) {
-  if (cents < -cents_max || cents > cents_max)
-    return refuse("22003", "money out of range: it has at most 15 digits", "use numeric for larger amounts");
+  if (cents % 100 != 0 && (cents < -cents_max || cents > cents_max))
+    return refuse("22003", "money out of range: with cents it has at most 15 digits", "use numeric for larger amounts");
   return cents % 100 == 0 ? codec::Value{cents / 100} : codec::Value{static_cast<double>(cents) / 100};
 }
 
 std::optional<int64_t> cents_in(const codec::ValueView& stored) {
+  if (int64_t exact = 0;
+      std::holds_alternative<int64_t>(stored) && !__builtin_mul_overflow(std::get<int64_t>(stored), 100, &exact))
+    return exact;
   const double cents = real_in(stored).value_or(NAN) * 100;
   return std::abs(cents) < cents_max + 1 ? std::optional<int64_t>{std::llround(cents)} : std::nullopt;
 }

@@ -1,4 +1,4 @@
-// Values of money, in the locale C. They are stored as SQLite's numbers, 1234.5, and so have at most 15 digits.
+// Values of money, in the locale C. They are stored as SQLite's numbers, 1234.5, and so have at most 15 digits unless they are whole.
 #pragma once
 
 #include <cstdint>

@@ -400,11 +400,18 @@ SqlResult<std::string> number_by_pattern(const Decimal& number, std::string_view
 SqlResult<std::string> number_by_pattern(double number, std::string_view format, int digits) {
   auto pattern = number_pattern::pattern_of(format);
   if (!pattern) return std::unexpected(pattern.error());
+  if (pattern->has(number_pattern::Word::exponent) && !std::isfinite(number))
+    return fmt::format(" {:#<{}}.{:#<{}}", "", pattern->whole, "", pattern->behind + 4);
   if (pattern->has(number_pattern::Word::exponent)) return fmt::format("{: .{}e}", number, pattern->behind);
   if (pattern->has(number_pattern::Word::roman))
     return number_by_pattern(Decimal::of(std::nearbyint(number)).value_or(Decimal{}), format);
   const double shown = number * std::pow(10.0, pattern->shifted);
   pattern->whole += pattern->shifted;
+  if (!std::isfinite(shown)) {
+    const std::string name{std::isnan(shown) ? "NaN" : infinity_text(shown)};
+    if (digits > 0) pattern->behind = std::clamp(digits - (std::isnan(shown) ? 3 : 8), 0, pattern->behind);
+    return number_pattern::with_digits(*std::move(pattern), name);
+  }
   const auto size = static_cast<int>(fmt::format("{:.0f}", std::abs(shown)).size());
   pattern->behind = std::clamp(digits - size, 0, pattern->behind);
   std::string text = fmt::format("{:.{}f}", shown, pattern->behind);

@@ -47,6 +47,7 @@ SqlResult<std::string> fitted_element(const std::string& text, const DeclaredTyp
 }  // namespace
 
 SqlResult<Decimal> in_precision(const Decimal& number, int precision, int scale) {
+  scale = signed_scale(scale);
   Decimal out = number.rounded(scale);
   if (precision > 0 && out.whole_digits() > precision - scale && !out.is_zero()) {
     return refuse("22003", "numeric field overflow",
@@ -90,7 +91,7 @@ SqlResult<int64_t> integer_value(const codec::ValueView& value, uint32_t type) {
   if (const auto* integer = std::get_if<int64_t>(&value)) return within(*integer, type);
   if (const auto* real = std::get_if<double>(&value)) {
     const double rounded = std::nearbyint(*real);
-    if (!(std::abs(rounded) < 0x1p63)) return too_large(type);
+    if (!(rounded >= -0x1p63 && rounded < 0x1p63)) return too_large(type);
     return within(static_cast<int64_t>(rounded), type);
   }
   const auto* text = std::get_if<std::string_view>(&value);
@@ -98,6 +99,22 @@ SqlResult<int64_t> integer_value(const codec::ValueView& value, uint32_t type) {
                               : take_value(*text, type, Format::text);
   if (!read) return std::unexpected(read.error());
   return std::get<int64_t>(*read);
+}
+
+std::string name_of_text(std::string_view text) {
+  size_t size = 63;
+  while (size > 0 && size < text.size() && !begins_character(text[size])) --size;
+  return std::string{text.substr(0, size)};
+}
+
+int8_t char_number(std::string_view text) {
+  const auto escaped = text.size() == 4 && text.starts_with('\\') ? number_in<uint16_t>(text.substr(1), 8) : std::nullopt;
+  return static_cast<int8_t>(escaped.value_or(text.empty() ? 0 : static_cast<uint8_t>(text.front())));
+}
+
+std::string char_text(int8_t number) {
+  return number < 0 ? fmt::format("\\{:03o}", static_cast<uint8_t>(number))
+                    : std::string(number == 0 ? 0 : 1, static_cast<char>(number));
 }
 
 SqlResult<codec::Value> fitted(codec::Value value, DeclaredType type) {
@@ -134,7 +151,7 @@ SqlResult<codec::Value> fitted(codec::Value value, DeclaredType type) {
 
 SqlResult<codec::Value> take_fitted(BytesView bytes, const DeclaredType& type, Format format, const Zone& zone) {
   auto value = type.exact                                            ? take_digits(bytes, format)
-               : type.oid == oid::interval && format == Format::text ? take_interval(bytes, type.modifier)
+               : type.oid == oid::interval && format == Format::text ? take_interval(bytes, type.modifier, zone.styles())
                                                                      : take_value(bytes, type.oid, format, zone);
   return value ? fitted(*std::move(value), type) : value;
 }

@@ -31,6 +31,12 @@ SqlResult<codec::Value> stored_number(const Decimal& number, int precision, int 
 /// Doubles are rounded, halves to the even one; text is read. 22003, 22P02.
 SqlResult<int64_t> integer_value(const codec::ValueView& value, uint32_t type);
 
+/// Cut to the 63 bytes of a name, between characters.
+std::string name_of_text(std::string_view text);
+/// The byte of a "char": the first of the text, or the one that an escape such as \303 means. Its text has that escape beyond ASCII.
+int8_t char_number(std::string_view text);
+std::string char_text(int8_t number);
+
 /// A value that take_value() made, cut to what the declaration says: varchar(3), numeric(10,2), timestamp(0). 22001, 22003, 0A000.
 SqlResult<codec::Value> fitted(codec::Value value, DeclaredType type);
 /// The same of a value as take_value() reads it.

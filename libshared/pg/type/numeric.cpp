@@ -57,7 +57,7 @@ std::optional<std::string> numeric_text(BytesView bytes) {
   const size_t scale = in.number(2);
   for (const auto& [special, name] : special_numerics)
     if (sign == special && in.done()) return std::string{name};
-  const int weight_max = static_cast<int>(Decimal::scale_max / group);
+  const int weight_max = static_cast<int>(Decimal::scale_max / group) + 1;
   if ((sign != 0 && sign != negative) || in.rest().size() != 2 * groups || std::abs(weight) > weight_max || scale > Decimal::scale_max) {
     return std::nullopt;
   }

@@ -127,7 +127,7 @@ SqlResult<Range> Range::of(uint32_t type, End lower, End upper, const Zone& zone
     return refuse("22000", "range lower bound must be less than or equal to range upper bound");
   for (End* const end : {&lower, &upper}) {
     const bool moves = end->value && is_discrete(type) && (end == &lower) != end->inside;
-    if (!moves) continue;
+    if (!moves || end->value->ends_with("infinity")) continue;
     auto moved = next(type, *end->value);
     if (!moved) return std::unexpected(moved.error());
     end->value = *std::move(moved);
@@ -150,9 +150,9 @@ SqlResult<Range> Range::read(std::string_view said, uint32_t type) {
   const bool opens = text.starts_with('[') || text.starts_with('(');
   if (!opens) return malformed(said, "Missing left parenthesis or bracket.");
   std::string_view rest = text.substr(1);
-  End lower{take_item(rest, ","), text.front() == '['};
+  End lower{take_item(rest, ",)]"), text.front() == '['};
   if (!take_prefix(rest, ",")) return malformed(said, "Missing comma after lower bound.");
-  End upper{take_item(rest, ")]"), text.back() == ']'};
+  End upper{take_item(rest, ",)]"), text.back() == ']'};
   if (!take_one_of(rest, ")]")) return malformed(said, "Unexpected end of input.");
   if (!rest.empty()) return malformed(said, "Junk after right parenthesis or bracket.");
   return Range{.type = type, .lower = std::move(lower), .upper = std::move(upper)};
@@ -187,6 +187,7 @@ bool Range::overlaps(const Range& other) const {
   return !empty && !other.empty && !parted(type, upper, other.lower) && !parted(type, other.upper, lower);
 }
 bool Range::before(const Range& other) const { return !empty && !other.empty && parted(type, upper, other.lower); }
+bool Range::starts_before(const Range& other) const { return compare_lower(type, lower, other.lower) < 0; }
 bool Range::adjoins(const Range& other) const {
   return !empty && !other.empty && (meet(type, upper, other.lower) || meet(type, other.upper, lower));
 }

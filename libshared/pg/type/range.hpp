@@ -39,6 +39,8 @@ struct Range {
   bool overlaps(const Range& other) const;
   /// All of it is before the other.
   bool before(const Range& other) const;
+  /// Neither may be empty.
+  bool starts_before(const Range& other) const;
   /// Nothing is between them, and they share nothing.
   bool adjoins(const Range& other) const;
   bool operator==(const Range&) const = default;

@@ -29,4 +29,10 @@ const std::vector<SystemRelation>& system_relations();
 const SystemRelation* find_system_relation(std::string_view name);
 const SystemRelation* find_system_relation(int64_t oid);
 
+/// Returns the oid of its row in pg_type. `relation`: one of system_relations().
+inline uint32_t row_type_number(const SystemRelation& relation) {
+  constexpr uint32_t first = 15'000;
+  return first + static_cast<uint32_t>(&relation - system_relations().data());
+}
+
 }  // namespace ddb::pg

@@ -259,10 +259,12 @@ constexpr bool is_separator(char c) { return c > 0x20 && c < 0x7f && !is_digit(c
 /// By the rules of PostgreSQL's DCH_from_char() (formatting.c).
 class Reader {
  public:
-  Reader(std::string_view text, std::vector<Node> nodes) : text_{text}, nodes_{std::move(nodes)} {}
+  Reader(std::string_view text, std::vector<Node> nodes, Matching matching)
+      : text_{text}, nodes_{std::move(nodes)}, is_standard_{matching == Matching::standard} {}
 
   SqlResult<Said> read() {
-    for (size_t i = 0; i < nodes_.size() && !done() && !error_; ++i) {
+    size_t i = 0;
+    for (; i < nodes_.size() && !done() && !error_; ++i) {
       const bool text = nodes_[i].is_text();
       if (!exact_ && !nodes_[i].is("FX") && (!text || i == 0)) skipped_ += skip_spaces();
       if (text) {
@@ -272,6 +274,8 @@ class Reader {
       field(i);
       if (!exact_) skipped_ = skip_spaces();
     }
+    if (is_standard_ && i < nodes_.size()) fail("input string is too short for datetime format");
+    if (is_standard_ && (skip_spaces(), !done())) fail("trailing characters remain in input string after datetime format");
     if (error_) return std::unexpected(*std::move(error_));
     return said_;
   }
@@ -344,6 +348,8 @@ class Reader {
 
   void text_between(const Node& node) {
     const bool space = node.text.size() == 1 && (is_blank(node.text.front()) || is_separator(node.text.front()));
+    if (is_standard_ && !text_.substr(at_).starts_with(node.text))
+      return fail("unmatched format character \"" + node.text + "\"");
     if (exact_) return skip_character();
     if (!space) return skipped_ > 0 ? void(--skipped_) : skip_character();
     --skipped_;
@@ -427,7 +433,8 @@ class Reader {
   std::vector<Node> nodes_;
   size_t at_ = 0;
   int skipped_ = 0;  // characters more than the pattern has
-  bool exact_ = false;
+  bool is_standard_;
+  bool exact_ = is_standard_;
   uint8_t traits_ = 0;  // of the words so far
   Said said_;
   std::optional<SqlError> error_;
@@ -515,9 +522,9 @@ SqlResult<std::string> interval_by_pattern(const Interval& interval, std::string
   return time_pattern::written(interval, nodes);
 }
 
-SqlResult<ReadMoment> read_time_by_pattern(std::string_view text, std::string_view format) {
+SqlResult<ReadMoment> read_time_by_pattern(std::string_view text, std::string_view format, Matching matching) {
   const auto nodes = time_pattern::nodes_of(format);
-  const auto said = time_pattern::Reader{text, nodes}.read();
+  const auto said = time_pattern::Reader{text, nodes, matching}.read();
   if (!said) return std::unexpected(said.error());
   const auto out_of_range = [&] { return refuse("22008", fmt::format("date/time field value out of range: \"{}\"", text)); };
   const int hour = said->hour != 0 ? said->hour : said->second_of_day / 3600;
@@ -532,6 +539,11 @@ SqlResult<ReadMoment> read_time_by_pattern(std::string_view text, std::string_vi
   if (!time || !day) return out_of_range();
   if (!is_in_calendar(*day)) return beyond_calendar(text, false);
   ReadMoment out{.wall = *day * day_microseconds + *time, .ahead = {}};
+  for (const auto& node : nodes) {
+    static constexpr std::array of_clock{"AM", "A.M.", "FF1", "HH24", "HH12", "MI", "MS", "US", "SSSSS", "SS"};
+    if (node.is_text() || node.is("FX") || node.is("TZH") || node.is("TZM")) continue;
+    (std::ranges::count(of_clock, node.spellings.front()) > 0 ? out.has_time : out.has_date) = true;
+  }
   constexpr int zone_hours_max = 15;
   if (said->zone_sign == 0) return out;
   if (said->zone_hour < 0 || said->zone_hour > zone_hours_max || said->zone_minute < 0 || said->zone_minute > 59)

@@ -24,9 +24,13 @@ SqlResult<std::string> interval_by_pattern(const Interval& interval, std::string
 struct ReadMoment {
   int64_t wall = 0;              // microseconds since 2000-01-01
   std::optional<int32_t> ahead;  // seconds east of UTC, if the text says so
+  bool has_date = false;         // the pattern has such fields
+  bool has_time = false;
 };
+/// standard: text and pattern have the same separators, and end together.
+enum class Matching : uint8_t { lenient, standard };
 /// 22007: it is not as the pattern says; 22008, 22009: out of range; 0A000: the year is, or the pattern is one for to_char() only.
-SqlResult<ReadMoment> read_time_by_pattern(std::string_view text, std::string_view format);
+SqlResult<ReadMoment> read_time_by_pattern(std::string_view text, std::string_view format, Matching matching = Matching::lenient);
 
 /// The largest of "month", "day" and "hour" within which all wall times give the same text in any zone; empty: none of them.
 std::string_view finest_field(std::string_view format);

@@ -5,6 +5,7 @@
 #include "pg/type/datetime.hpp"
 #include "pg/type/hstore.hpp"
 #include "pg/type/json.hpp"
+#include "pg/type/styled_text.hpp"
 #include "pg/type/values.hpp"
 
 namespace ddb::pg {
@@ -19,7 +20,7 @@ std::string text_to_json(std::string_view text, uint32_t type) {
   if (type == oid::hstore)
     if (const auto pairs = hstore_of(text)) return hstore_json(*pairs, false);
   if (type == oid::boolean) return text == "t" || text == "true" || text == "1" ? "true" : "false";
-  const bool number = is_integer(type) || is_real(type) || type == oid::numeric;
+  const bool number = (is_integer(type) && type != oid::oid && type != oid::xid) || is_real(type) || type == oid::numeric;
   if (number && is_number(text)) return std::string{text};
   return codec::json_string(text);
 }
@@ -61,6 +62,7 @@ std::string to_json(const codec::ValueView& value, uint32_t type, const Zone& zo
     return array_to_json(*written, element, zone, 1);
   if ((is_text(type) || type == oid::json) && written != nullptr) return text_to_json(*written, type);
   std::string text = text_of_value(type, value, zone);
+  if (!is_moment(type)) text = styled_text(text, type, zone);
   if (type == oid::timestamp || type == oid::timestamptz) {  // ISO 8601
     if (const size_t time = text.find(' '); time != text.npos) text[time] = 'T';
     const size_t sign = type == oid::timestamptz && has_zone(text) ? text.find_last_of("+-") : text.npos;

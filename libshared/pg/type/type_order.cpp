@@ -13,10 +13,12 @@
 #include "pg/type/datetime.hpp"
 #include "pg/type/interval.hpp"
 #include "pg/type/json.hpp"
+#include "pg/type/language_order.hpp"
 #include "pg/type/letters.hpp"
 #include "pg/type/money.hpp"
-#include "pg/type/range.hpp"
+#include "pg/type/multirange.hpp"
 #include "pg/type/scan.hpp"
+#include "sql/tsearch/missing_library.hpp"
 
 namespace ddb::pg {
 
@@ -106,13 +108,13 @@ Bytes network_key(std::string_view text) {
 constexpr char key_json_invalid = 'A';
 constexpr char key_json_kinds = 'b';  // plus the JsonKind
 
-void append_json_key(Bytes& key, const Json& json) {
+void append_json_key(Bytes& key, const Json& json, const LanguageOrder* language) {
   key += static_cast<char>(key_json_kinds + static_cast<int>(json.kind));
-  if (json.kind == JsonKind::text) key += key_parts(json.text);
+  if (json.kind == JsonKind::text) key += language != nullptr ? key_parts(language->key(json.text)) : key_parts(json.text);
   else if (json.kind == JsonKind::number) key += key_parts(numeric_key(json.digits));
   else if (json.kind != JsonKind::null)
     key += key_parts(json.is_scalar() ? static_cast<int64_t>(json.number) : std::ssize(json.items));
-  for (const Json& item : json.items) append_json_key(key, item);
+  for (const Json& item : json.items) append_json_key(key, item, language);
 }
 
 Json take_json_key(BytesView& key, size_t depth) {
@@ -127,18 +129,29 @@ Json take_json_key(BytesView& key, size_t depth) {
 }
 
 /// As in PostgreSQL, an empty array by itself comes before all scalars.
-Bytes jsonb_key(std::string_view text) {
+Bytes jsonb_key_in(std::string_view text, const LanguageOrder* language) {
   const auto json = parse_json(text);
   if (!json) return key_json_invalid + Bytes{text};
   if (json->kind == JsonKind::array && json->items.empty()) return {key_end};
   Bytes key;
-  append_json_key(key, *json);
+  append_json_key(key, *json, language);
   return key;
 }
+Bytes jsonb_key(std::string_view text) { return jsonb_key_in(text, nullptr); }
 std::string jsonb_from_key(BytesView key) {
   return key.starts_with(key_end)            ? "[]"
          : key.starts_with(key_json_invalid) ? same_bytes(key.substr(1))
                                              : json_text(take_json_key(key, 0));
+}
+
+/// As the array of its ranges.
+Bytes multirange_key(std::string_view text) {
+  const auto parts = Multirange::split(text);
+  return parts ? TypeOrder{"[]pg_range"}.key(array_text(Array(parts->begin(), parts->end()))) : invalid_key(text);
+}
+std::string multirange_from_key(BytesView key) {
+  return key.starts_with(key_invalid) ? same_bytes(key.substr(1))
+                                      : nested_array_text(array_of(TypeOrder{"[]pg_range"}.text(key)));
 }
 
 struct ScalarOrder {
@@ -147,10 +160,15 @@ struct ScalarOrder {
   std::string (*text)(BytesView);
 };
 constexpr std::array scalar_orders{
-    ScalarOrder{"pg_amount", money_key, money_from_key},         ScalarOrder{"pg_citext", lower_letters, same_bytes},
-    ScalarOrder{"pg_interval", interval_key, interval_from_key}, ScalarOrder{"pg_json", jsonb_key, jsonb_from_key},
-    ScalarOrder{"pg_moment", moment_key, moment_from_key},       ScalarOrder{"pg_networks", network_key, text_in_last_part},
-    ScalarOrder{"pg_numeric", numeric_key, numeric_from_key},    ScalarOrder{"pg_timetz", timetz_key, text_in_last_part},
+    ScalarOrder{"pg_amount", money_key, money_from_key},
+    ScalarOrder{"pg_citext", lower_letters, same_bytes},
+    ScalarOrder{"pg_interval", interval_key, interval_from_key},
+    ScalarOrder{"pg_json", jsonb_key, jsonb_from_key},
+    ScalarOrder{"pg_moment", moment_key, moment_from_key},
+    ScalarOrder{"pg_networks", network_key, text_in_last_part},
+    ScalarOrder{"pg_numeric", numeric_key, numeric_from_key},
+    ScalarOrder{"pg_timetz", timetz_key, text_in_last_part},
+    ScalarOrder{"pg_multirange", multirange_key, multirange_from_key},
 };
 
 /// The ends of a range that are no numbers sort by their bytes under pg_numeric, too.
@@ -186,6 +204,13 @@ TypeOrder::TypeOrder(std::string_view name, const LabelPlaces& places) : scalar_
   if (take_prefix(name, "[]")) {
     shape_ = Shape::array;
     parts_.emplace_back(name, places);
+  } else if (name.ends_with("[]")) {
+    shape_ = Shape::array;
+    parts_.emplace_back(name.substr(0, name.size() - 2));
+  } else if (take_prefix(name, "{}")) {
+    scalar_key_ = [texts = std::shared_ptr{LanguageOrder::open(name)}](std::string_view text) {
+      return jsonb_key_in(text, texts.get());
+    };
   } else if (name.starts_with('(')) {
     shape_ = Shape::record;
     for (const auto& field : fields_of(name).value_or(RecordFields{})) parts_.emplace_back(field.value_or(""), places);
@@ -195,6 +220,9 @@ TypeOrder::TypeOrder(std::string_view name, const LabelPlaces& places) : scalar_
       return key_parts(static_cast<int64_t>(std::min<size_t>(places(type, label), INT64_MAX)), label);
     };
     scalar_text_ = text_in_last_part;
+  } else if (const std::shared_ptr language = LanguageOrder::open(name)) {
+    scalar_key_ = [language](std::string_view text) { return language->key(text); };
+    scalar_text_ = LanguageOrder::text;
   } else {
     for (const ScalarOrder& one : scalar_orders)
       if (name == one.name) scalar_key_ = one.key, scalar_text_ = one.text;
@@ -211,10 +239,13 @@ std::vector<const char*> TypeOrder::simple_names() {
 }
 
 /// The order of labels changes with the schema, so no key can have it.
-std::unique_ptr<const codec::TextOrder> TypeOrder::for_keys(std::string_view name) {
+std::unique_ptr<const codec::TextOrder> TypeOrder::for_keys(std::string_view name) try {
   constexpr size_t name_bytes_max = 1024;  // bounds the recursion
-  const bool is_known = name.starts_with("pg_record") || std::ranges::count(simple_names(), name) > 0;
+  const bool is_known =
+      name.starts_with("pg_record") || sql::involves_language(name) || std::ranges::count(simple_names(), name) > 0;
   return is_known && name.size() <= name_bytes_max && !name.contains("pg_enum_") ? std::make_unique<TypeOrder>(name) : nullptr;
+} catch (const sql::MissingLibrary&) {
+  return nullptr;
 }
 
 Bytes TypeOrder::key(std::string_view text) const {

@@ -4,6 +4,8 @@
 //   pg_interval, pg_citext, pg_json, ...    of one type
 //   pg_record[]ORDER                        of arrays whose elements have that order; pg_numbers and its like are short for some
 //   pg_record(ORDER,"",ORDER)               of records; an empty order compares bytes
+//   LANGUAGE, LANGUAGE[]                    of texts (language_order.hpp), and of their arrays
+//   pg_record{}LANGUAGE                     of jsonb, whose strings have that order
 //
 // A text that is no value of the type, as SQLite's clients can store it, sorts after all values, or before those of jsonb.
 #pragma once

@@ -133,6 +133,22 @@ constexpr std::array type_table{
     Type{9005, "_ltree", "ltree[]", -1, 'A', oid::ltree},
     Type{oid::lquery, "lquery", "lquery", -1, 'U'},
     Type{9007, "_lquery", "lquery[]", -1, 'A', oid::lquery},
+    Type{4451, "int4multirange", "int4multirange", -1, 'R'},
+    Type{6150, "_int4multirange", "int4multirange[]", -1, 'A', 4451},
+    Type{4532, "nummultirange", "nummultirange", -1, 'R'},
+    Type{6151, "_nummultirange", "nummultirange[]", -1, 'A', 4532},
+    Type{4533, "tsmultirange", "tsmultirange", -1, 'R'},
+    Type{6152, "_tsmultirange", "tsmultirange[]", -1, 'A', 4533},
+    Type{4534, "tstzmultirange", "tstzmultirange", -1, 'R'},
+    Type{6153, "_tstzmultirange", "tstzmultirange[]", -1, 'A', 4534},
+    Type{4535, "datemultirange", "datemultirange", -1, 'R'},
+    Type{6155, "_datemultirange", "datemultirange[]", -1, 'A', 4535},
+    Type{4536, "int8multirange", "int8multirange", -1, 'R'},
+    Type{6157, "_int8multirange", "int8multirange[]", -1, 'A', 4536},
+    Type{4072, "jsonpath", "jsonpath", -1, 'U'},
+    Type{4073, "_jsonpath", "jsonpath[]", -1, 'A', 4072},
+    Type{oid::xid, "xid", "xid", 4, 'U'},
+    Type{1011, "_xid", "xid[]", -1, 'A', oid::xid},
     Type{oid::tid, "tid", "tid", 6, 'U'},
     Type{1010, "_tid", "tid[]", -1, 'A', oid::tid},
 };
@@ -305,7 +321,7 @@ std::string numeric_declaration(int32_t modifier) {
   constexpr int number_digits = 15, integer_digits = 18;  // that come back
   if (modifier < 4) return std::string{long_numeric};
   const int precision = (modifier - 4) >> 16, scale = (modifier - 4) & 0x7ff;
-  const bool fits = precision <= (scale == 0 ? integer_digits : number_digits);
+  const bool fits = signed_scale(scale) >= 0 && precision <= (scale == 0 ? integer_digits : number_digits);
   return std::string{fits ? type_of(oid::numeric).name : long_numeric} + "(" + std::to_string(precision) + "," +
          std::to_string(scale) + ")";
 }
@@ -359,7 +375,7 @@ std::string type_words(uint32_t type, int32_t modifier) {
   }
   if (is_time(type) && modifier >= 0) return out.insert(std::min(out.find(' '), out.size()), "(" + std::to_string(modifier) + ")");
   if (modifier < 4) return out;
-  if (type == oid::numeric) return out + "(" + std::to_string(number >> 16) + "," + std::to_string(number & 0x7ff) + ")";
+  if (type == oid::numeric) return out + "(" + std::to_string(number >> 16) + "," + std::to_string(signed_scale(number)) + ")";
   return out + "(" + std::to_string(number) + ")";
 }
 

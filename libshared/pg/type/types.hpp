@@ -26,7 +26,7 @@ constexpr uint32_t unknown = 0, boolean = 16, bytea = 17, character = 18, name =
                    int4range = 3904, numrange = 3906, tsrange = 3908, tstzrange = 3910, daterange = 3912, int8range = 3926,
                    jsonb = 3802, xml = 142, cidr = 650, macaddr = 829, inet = 869, tsvector = 3614, tsquery = 3615,
                    regconfig = 3734, bit = 1560, varbit = 1562, money = 790, point = 600, lseg = 601, path = 602, box = 603,
-                   polygon = 604, line = 628, circle = 718, box_array = 1020, tid = 27;
+                   polygon = 604, line = 628, circle = 718, box_array = 1020, tid = 27, xid = 28;
 // The types of extensions have no fixed numbers there; these are kept free.
 constexpr uint32_t citext = 9001, hstore = 9002, ltree = 9004, lquery = 9006;
 }  // namespace oid
@@ -43,6 +43,26 @@ constexpr bool is_range(uint32_t type) {
   return is_made_range(type) || type == oid::int4range || type == oid::numrange || type == oid::tsrange ||
          type == oid::tstzrange || type == oid::daterange || type == oid::int8range;
 }
+/// PostgreSQL's own multiranges (multirange.hpp), each with its range.
+constexpr std::array<std::array<uint32_t, 2>, 6> multirange_types{{{4451, oid::int4range},
+                                                                   {4532, oid::numrange},
+                                                                   {4533, oid::tsrange},
+                                                                   {4534, oid::tstzrange},
+                                                                   {4535, oid::daterange},
+                                                                   {4536, oid::int8range}}};
+constexpr bool is_multirange(uint32_t type) { return type == 4451 || (type >= 4532 && type <= 4536); }
+/// Any other type stays.
+constexpr uint32_t range_of_multirange(uint32_t type) {
+  for (const auto& [multirange, range] : multirange_types)
+    if (multirange == type) return range;
+  return type;
+}
+/// unknown: it has none.
+constexpr uint32_t multirange_of(uint32_t type) {
+  for (const auto& [multirange, range] : multirange_types)
+    if (range == type) return multirange;
+  return oid::unknown;
+}
 constexpr uint32_t element_of_range(uint32_t type) {
   if (is_made_range(type)) return ranged_types[(type >> 22 & 31) % ranged_types.size()];
   return type == oid::int4range   ? oid::int4
@@ -54,7 +74,7 @@ constexpr uint32_t element_of_range(uint32_t type) {
 }
 
 constexpr bool is_integer(uint32_t type) {
-  return type == oid::int2 || type == oid::int4 || type == oid::int8 || type == oid::oid;
+  return type == oid::int2 || type == oid::int4 || type == oid::int8 || type == oid::oid || type == oid::xid;
 }
 constexpr bool is_real(uint32_t type) { return type == oid::float4 || type == oid::float8; }
 /// Of text search (search.hpp).
@@ -109,16 +129,18 @@ struct DeclaredType {
   uint32_t oid = oid::unknown;
   int32_t modifier = -1;       // varchar(20), numeric(10,2)
   bool exact = false;          // a numeric that is stored as text, see long_numeric
-  std::string collation = {};  // by which a text sorts, see collation.hpp; empty: by its bytes
+  std::string collation = {};  // by which a text sorts, see collation.hpp; empty: the database's
   bool drops_zeros = false;    // see keeping_zeros()
   std::string domain = {};     // the stored name of its domain, or of that of its elements; only type_written() sets it
-  std::string_view ascii_collation = {};  // "C" or "POSIX" if it is declared so; they sort as the default does
+  std::string_view ascii_collation = {};  // "C" or "POSIX" if it is declared so; they sort by bytes
 };
 
 /// numeric, numeric(20,2) and numeric(38,18) are declared so: SQLite's numbers would lose digits of some values, or the zeros at their end,
 /// and text keeps them. with_order() has them sort by their value, in indexes too; without it, as the first of them were made, they sort as
 /// text.
 constexpr std::string_view long_numeric = "numeric text";
+/// The scale of a numeric, which is in the last 11 bits and may be negative. Stored declarations have it unsigned: 2046 for -2.
+constexpr int signed_scale(int bits) { return ((bits & 0x7ff) ^ 0x400) - 0x400; }
 /// What a new column of this modifier is declared as: "numeric(10,2)" where SQLite's numbers keep all its digits.
 std::string numeric_declaration(int32_t modifier);
 /// The same of bit(8) and bit varying, which are "bit text(8)" and "varbit text". Under their own names SQLite would store numbers.

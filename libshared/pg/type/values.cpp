@@ -22,10 +22,11 @@
 #include "pg/type/hstore.hpp"
 #include "pg/type/interval.hpp"
 #include "pg/type/json.hpp"
+#include "pg/type/json_path.hpp"
 #include "pg/type/ltree.hpp"
 #include "pg/type/money.hpp"
+#include "pg/type/multirange.hpp"
 #include "pg/type/numeric.hpp"
-#include "pg/type/range.hpp"
 #include "pg/type/scan.hpp"
 #include "pg/type/search.hpp"
 #include "pg/type/tid.hpp"
@@ -57,6 +58,7 @@ SqlResult<Value> integer_of(std::string_view text, uint32_t type) {
   int64_t value = 0;
   const auto [end, error] = std::from_chars(digits.begin(), digits.end(), value);
   if (digits.empty() || end != digits.end()) return invalid(type, text);
+  if (type == oid::oid && value < 0 && value >= INT32_MIN) value += int64_t{1} << 32;
   if (error == std::errc::result_out_of_range || !fits_type(value, type)) return out_of_range(type, text);
   if (error != std::errc{}) return invalid(type, text);
   return value;
@@ -71,7 +73,9 @@ SqlResult<Value> real_of(std::string_view text, uint32_t type) {
   if (error != std::errc{}) return out_of_range(type, text);
   if (std::isnan(value))
     return std::string{"NaN"};  // SQLite has NULL for it; as text it equals itself and is above all numbers, as in PostgreSQL
-  return type == oid::float4 ? static_cast<double>(static_cast<float>(value)) : value;
+  if (type != oid::float4) return value;
+  const auto narrow = number_in<float>(digits);  // rounding the double would round twice
+  return narrow ? SqlResult<Value>{double{*narrow}} : out_of_range(type, text);
 }
 
 /// SQLite's numbers where they hold it exactly; else the text, which stays what it is.
@@ -79,7 +83,7 @@ SqlResult<Value> numeric_of(std::string_view text) {
   const std::string_view digits = trimmed(text);
   if (const auto integer = number_in<int64_t>(digits)) return *integer;
   auto real = real_of(text, oid::numeric);
-  if (!real) return real;
+  if (!real) return Decimal::of(digits) ? SqlResult<Value>{std::string{digits}} : real;
   if (digits.size() > std::numeric_limits<double>::digits10) return std::string{digits};
   return real;
 }
@@ -238,9 +242,10 @@ SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zon
     case oid::inet:
     case oid::cidr: return valid(written_by(&Address::text, Address::of(trimmed(text), type == oid::cidr)), type);
     case oid::macaddr: return valid(hardware_address_of(hardware_address_bytes(trimmed(text)).value_or("")), type);
-    case oid::json: return jsonb_text(text) ? SqlResult<Value>{std::string{text}} : invalid(type, text);
-    case oid::jsonb: return valid(jsonb_text(text), oid::json);
-    case oid::interval: return take_interval(text, -1);
+    case oid::json:
+    case oid::jsonb: return json_input(text, type == oid::jsonb);
+    case JsonPath::type: return written_by([&](const JsonPath&) { return std::string{text}; }, JsonPath::parse(text));
+    case oid::interval: return take_interval(text, -1, zone.styles());
     case oid::date:
     case oid::time:
     case oid::timestamp:
@@ -249,6 +254,7 @@ SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zon
     default: break;
   }
   if (is_range(type)) return written_by([](const Range& range) { return range.text(); }, Range::of(text, type, zone));
+  if (is_multirange(type)) return written_by([](const Multirange& all) { return all.text(); }, Multirange::of(text, range_of_multirange(type), zone));
   // Releases have stored ragged arrays, whose rows and dumps must stay readable.
   if (lacks_braces(text, type)) return std::unexpected(check_braces(text, type).error());
   return type_of(type).element == oid::unknown ? std::string{text} : array_of_type(text, type_of(type).element, zone);
@@ -266,12 +272,14 @@ uint64_t infinite_bits(uint32_t type) { return type == oid::date ? INT32_MAX : I
 
 SqlResult<Value> take_binary(BytesView bytes, uint32_t type) {
   if (is_composite(type)) return take_record(bytes);
+  if (is_range(type) || is_multirange(type)) return take_ranges(bytes, type);
   if (is_search(type)) return search_text_of_bytes(bytes, type);
   if (is_bits(type)) return unpacked_bits(bytes);
   if (is_geometric(type)) return written_by(&Shape::text, Shape::of_bytes(bytes, type));
   const Type& known = type_of(type);
   const bool sized = is_integer(type) || type == oid::money || type == oid::float4 || type == oid::float8 || type == oid::boolean || type == oid::date ||
-                     type == oid::time || type == oid::timestamp || type == oid::timestamptz || type == oid::interval || type == oid::tid;
+                     type == oid::time || type == oid::timestamp || type == oid::timestamptz || type == oid::interval || type == oid::tid ||
+                     type == oid::timetz;
   if (sized && bytes.size() != static_cast<size_t>(known.size)) {
     return refuse("22P03", fmt::format("incorrect binary data format: {} bytes of type {}", bytes.size(), known.words));
   }
@@ -285,11 +293,13 @@ SqlResult<Value> take_binary(BytesView bytes, uint32_t type) {
     case oid::hstore: return written_by(hstore_text, hstore_of_bytes(bytes));
     case oid::ltree:
     case oid::lquery:
+    case JsonPath::type:
       if (!bytes.starts_with('\1')) return refuse("22P03", fmt::format("unsupported {} version number", known.words));
       return take_text(bytes.substr(1), type, {});
     case oid::int2: return int64_t{static_cast<int16_t>(bits)};
     case oid::int4: return int64_t{static_cast<int32_t>(bits)};
     case oid::int8: return static_cast<int64_t>(bits);
+    case oid::xid:
     case oid::oid: return static_cast<int64_t>(bits);
     case oid::boolean: return int64_t{bits != 0};
     case oid::float4:
@@ -328,8 +338,11 @@ SqlResult<Value> take_binary(BytesView bytes, uint32_t type) {
       if (!bytes.starts_with('\1')) return refuse("22P03", "unsupported jsonb version number");
       return take_text(bytes.substr(1), type, {});
     case oid::json: return take_text(bytes, type, {});
-    case oid::timetz:
-      return refuse("0A000", fmt::format("binary parameters of type {} are not supported", known.words), "send text");
+    case oid::timetz: {
+      const auto west = static_cast<int32_t>(Cut{bytes.substr(8)}.number());
+      if (bits > 86'400'000'000 || west / (16 * 3600) != 0) return refuse("22008", "time or its zone out of range");
+      return ZonedTime{static_cast<int64_t>(bits), -west}.text();
+    }
     default: break;
   }
   if (auto checked = check_utf8(bytes); !checked) return std::unexpected(checked.error());
@@ -369,7 +382,7 @@ std::optional<double> real_in(const ValueView& value) {
 
 bool fits_type(int64_t number, uint32_t type) {
   if (type == oid::int4) return std::in_range<int32_t>(number);
-  return type == oid::int8 || (type == oid::oid ? std::in_range<uint32_t>(number) : std::in_range<int16_t>(number));
+  return type == oid::int8 || (type == oid::oid || type == oid::xid ? std::in_range<uint32_t>(number) : std::in_range<int16_t>(number));
 }
 
 template <typename Real>
@@ -415,6 +428,10 @@ void put_text(Bytes& out, uint32_t type, const ValueView& value, const Zone& zon
       out += range ? range->text(zone) : std::string{*text};
       return;
     }
+    if (type == multirange_of(oid::tstzrange))
+      if (const auto all = Multirange::of(*text, oid::tstzrange)) return void(out += all->text(zone));
+    if (type == JsonPath::type)
+      if (const auto path = JsonPath::parse(*text)) return void(out += path->text());
     if (type == oid::box_array) return void(out += boxes_with_semicolons(*text));
     const std::string_view plain = is_moment(type) ? without_rank(*text) : *text;
     const bool moment = type == oid::timestamptz && plain.size() >= 19 && plain.contains(':');
@@ -452,6 +469,7 @@ SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value, st
     return put(std::optional{type == oid::float8 ? std::bit_cast<uint64_t>(*real) : std::bit_cast<uint32_t>(static_cast<float>(*real))});
   if (is_moment(type) && (text == "infinity" || text == "-infinity")) return put(std::optional{infinite_bits(type) + (text.starts_with('-') ? 1 : 0)});
   if (is_composite(type) || (type == oid::record && !parts.empty())) return put_record(out, text, parts);
+  if (is_range(type) || is_multirange(type)) return put_ranges(out, type, text);
   if (is_bits(type) && stored != nullptr) return put(std::optional{packed_bits(text)});
   if (is_geometric(type)) return put(written_by(&Shape::bytes, Shape::of(text_of_value(type, value), type)));
   if (is_search(type) && stored != nullptr) {
@@ -483,10 +501,15 @@ SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value, st
     }
     case oid::ltree:
     case oid::lquery:
+    case JsonPath::type:
     case oid::jsonb: return out += '\1', put_text(out, type, value), SqlResult<void>{};  // a version, then the text
-    case oid::timetz:
-      return refuse("0A000", fmt::format("type {} has no binary form here", type_of(type).words),
-                    "ask for the text format, or cast to text");
+    case oid::timetz: {
+      const auto zoned = ZonedTime::of(text);
+      if (!zoned) return no_binary(type, value);
+      put_big_endian(out, static_cast<uint64_t>(zoned->time), 8);
+      put_big_endian(out, static_cast<uint64_t>(-zoned->ahead), 4);
+      return {};
+    }
     default: break;
   }
   const bool array = type_of(type).element != oid::unknown;
@@ -504,9 +527,11 @@ SqlResult<void> check_braces(std::string_view text, uint32_t type) {
   return refuse("22P02", fmt::format("malformed array literal: \"{}\"", text));
 }
 
-SqlResult<Value> take_interval(std::string_view text, int32_t modifier) {
-  const auto interval = interval_of(text, modifier);
+SqlResult<Value> take_interval(std::string_view text, int32_t modifier, const Styles& styles) {
+  const auto interval = interval_of(text, modifier, styles.intervals == Styles::Intervals::standard);
   if (!interval) return invalid_input("interval", text);
+  if (!std::in_range<int32_t>(interval->months) || !std::in_range<int32_t>(interval->days))
+    return refuse("22015", fmt::format("interval field value out of range: \"{}\"", text));
   return interval_text(*interval);
 }
 

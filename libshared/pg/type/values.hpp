@@ -32,7 +32,7 @@ SqlResult<void> check_braces(std::string_view text, uint32_t type);
 SqlResult<codec::Value> take_digits(BytesView bytes, Format format);
 
 /// The same of an interval in text, whose numbers count the fields of a modifier (interval.hpp).
-SqlResult<codec::Value> take_interval(std::string_view text, int32_t modifier);
+SqlResult<codec::Value> take_interval(std::string_view text, int32_t modifier, const Styles& styles = {});
 
 /// Of an integer or a double; nullopt: it is neither.
 std::optional<double> real_in(const codec::ValueView& value);

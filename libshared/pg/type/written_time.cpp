@@ -1,6 +1,5 @@
 #include "pg/type/written_time.hpp"
 
-#include <absl/strings/ascii.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -31,104 +30,6 @@ struct WrittenTime {
 
 /// What a text is read as. A time of day may have a date before it, which says nothing but the offset of a zone.
 enum class TimeReading : uint8_t { moment, time_of_day };
-
-// Abbreviations of zones that PostgreSQL knows by default (timezonesets/Default): those with one offset, in minutes east of UTC...
-struct Abbreviation {
-  std::string_view name;
-  int16_t minutes;
-};
-constexpr std::array abbreviations{
-    Abbreviation{"acdt", 630},   Abbreviation{"acsst", 630},  Abbreviation{"acst", 570},  Abbreviation{"act", -300},
-    Abbreviation{"acwst", 525},  Abbreviation{"adt", -180},   Abbreviation{"aedt", 660},  Abbreviation{"aesst", 660},
-    Abbreviation{"aest", 600},   Abbreviation{"aft", 270},    Abbreviation{"akdt", -480}, Abbreviation{"akst", -540},
-    Abbreviation{"almst", 420},  Abbreviation{"almt", 360},   Abbreviation{"amt", -240},  Abbreviation{"ast", -240},
-    Abbreviation{"awsst", 540},  Abbreviation{"awst", 480},   Abbreviation{"azost", 0},   Abbreviation{"azot", -60},
-    Abbreviation{"bdst", 120},   Abbreviation{"bdt", 360},    Abbreviation{"bnt", 480},   Abbreviation{"bort", 480},
-    Abbreviation{"bot", -240},   Abbreviation{"bra", -180},   Abbreviation{"brst", -120}, Abbreviation{"brt", -180},
-    Abbreviation{"bst", 60},     Abbreviation{"btt", 360},    Abbreviation{"cadt", 630},  Abbreviation{"cast", 570},
-    Abbreviation{"cct", 480},    Abbreviation{"cdt", -300},   Abbreviation{"cest", 120},  Abbreviation{"cet", 60},
-    Abbreviation{"cetdst", 120}, Abbreviation{"chadt", 825},  Abbreviation{"chast", 765}, Abbreviation{"chut", 600},
-    Abbreviation{"clst", -180},  Abbreviation{"cot", -300},   Abbreviation{"cst", -360},  Abbreviation{"cxt", 420},
-    Abbreviation{"ddut", 600},   Abbreviation{"eat", 180},    Abbreviation{"edt", -240},  Abbreviation{"eest", 180},
-    Abbreviation{"eet", 120},    Abbreviation{"eetdst", 180}, Abbreviation{"egst", 0},    Abbreviation{"egt", -60},
-    Abbreviation{"est", -300},   Abbreviation{"fet", 180},    Abbreviation{"fjst", 780},  Abbreviation{"fjt", 720},
-    Abbreviation{"fnst", -60},   Abbreviation{"fnt", -120},   Abbreviation{"galt", -360}, Abbreviation{"gamt", -540},
-    Abbreviation{"gft", -180},   Abbreviation{"gilt", 720},   Abbreviation{"gmt", 0},     Abbreviation{"hkt", 480},
-    Abbreviation{"hst", -600},   Abbreviation{"ict", 420},    Abbreviation{"idt", 180},   Abbreviation{"irt", 210},
-    Abbreviation{"ist", 120},    Abbreviation{"jayt", 540},   Abbreviation{"jst", 540},   Abbreviation{"kdt", 600},
-    Abbreviation{"kgst", 360},   Abbreviation{"kst", 540},    Abbreviation{"lhst", 630},  Abbreviation{"ligt", 600},
-    Abbreviation{"mart", -570},  Abbreviation{"mdt", -360},   Abbreviation{"mest", 120},  Abbreviation{"mesz", 120},
-    Abbreviation{"met", 60},     Abbreviation{"metdst", 120}, Abbreviation{"mez", 60},    Abbreviation{"mht", 720},
-    Abbreviation{"mmt", 390},    Abbreviation{"mpt", 600},    Abbreviation{"msd", 240},   Abbreviation{"mst", -420},
-    Abbreviation{"must", 300},   Abbreviation{"mut", 240},    Abbreviation{"mvt", 300},   Abbreviation{"myt", 480},
-    Abbreviation{"ndt", -150},   Abbreviation{"nft", -210},   Abbreviation{"npt", 345},   Abbreviation{"nst", -210},
-    Abbreviation{"nzdt", 780},   Abbreviation{"nzst", 720},   Abbreviation{"nzt", 720},   Abbreviation{"pdt", -420},
-    Abbreviation{"pet", -300},   Abbreviation{"pgt", 600},    Abbreviation{"pht", 480},   Abbreviation{"pkst", 360},
-    Abbreviation{"pkt", 300},    Abbreviation{"pmdt", -120},  Abbreviation{"pmst", -180}, Abbreviation{"pont", 660},
-    Abbreviation{"pst", -480},   Abbreviation{"pwt", 540},    Abbreviation{"pyst", -180}, Abbreviation{"ret", 240},
-    Abbreviation{"sadt", 630},   Abbreviation{"sast", 120},   Abbreviation{"sct", 240},   Abbreviation{"taht", -600},
-    Abbreviation{"tft", 300},    Abbreviation{"tjt", 300},    Abbreviation{"tot", 780},   Abbreviation{"trut", 600},
-    Abbreviation{"tvt", 720},    Abbreviation{"uct", 0},      Abbreviation{"ulast", 540}, Abbreviation{"ut", 0},
-    Abbreviation{"utc", 0},      Abbreviation{"uyst", -120},  Abbreviation{"uyt", -180},  Abbreviation{"uzst", 360},
-    Abbreviation{"uzt", 300},    Abbreviation{"vut", 660},    Abbreviation{"wadt", 480},  Abbreviation{"wakt", 720},
-    Abbreviation{"wast", 420},   Abbreviation{"wat", 60},     Abbreviation{"wdt", 540},   Abbreviation{"wet", 0},
-    Abbreviation{"wetdst", 60},  Abbreviation{"wft", 720},    Abbreviation{"wgst", -120}, Abbreviation{"wgt", -180},
-    Abbreviation{"xjt", 360},    Abbreviation{"yapt", 600},   Abbreviation{"yekst", 360}, Abbreviation{"z", 0},
-    Abbreviation{"zulu", 0},
-};
-// ...and those whose zone has had several.
-struct ZoneAlias {
-  std::string_view zone;
-  std::array<std::string_view, 2> names;
-};
-constexpr std::array aliases{
-    ZoneAlias{"America/Argentina/Buenos_Aires", {"arst", "art"}},
-    ZoneAlias{"America/Asuncion", {"pyt"}},
-    ZoneAlias{"America/Caracas", {"vet"}},
-    ZoneAlias{"America/Guyana", {"gyt"}},
-    ZoneAlias{"America/Santiago", {"clt"}},
-    ZoneAlias{"Antarctica/Davis", {"davt"}},
-    ZoneAlias{"Antarctica/Mawson", {"mawt"}},
-    ZoneAlias{"Asia/Anadyr", {"anast", "anat"}},
-    ZoneAlias{"Asia/Ashgabat", {"tmt"}},
-    ZoneAlias{"Asia/Baku", {"azst", "azt"}},
-    ZoneAlias{"Asia/Bishkek", {"kgt"}},
-    ZoneAlias{"Asia/Colombo", {"lkt"}},
-    ZoneAlias{"Asia/Irkutsk", {"irkst", "irkt"}},
-    ZoneAlias{"Asia/Kamchatka", {"petst", "pett"}},
-    ZoneAlias{"Asia/Krasnoyarsk", {"krast", "krat"}},
-    ZoneAlias{"Asia/Magadan", {"magst", "magt"}},
-    ZoneAlias{"Asia/Novosibirsk", {"novst", "novt"}},
-    ZoneAlias{"Asia/Omsk", {"omsst", "omst"}},
-    ZoneAlias{"Asia/Singapore", {"sgt"}},
-    ZoneAlias{"Asia/Tbilisi", {"gest", "get"}},
-    ZoneAlias{"Asia/Ulaanbaatar", {"ulat"}},
-    ZoneAlias{"Asia/Vladivostok", {"vlast", "vlat"}},
-    ZoneAlias{"Asia/Yakutsk", {"yakst", "yakt"}},
-    ZoneAlias{"Asia/Yekaterinburg", {"yekt"}},
-    ZoneAlias{"Asia/Yerevan", {"amst"}},
-    ZoneAlias{"Atlantic/Stanley", {"fkst", "fkt"}},
-    ZoneAlias{"Australia/Lord_Howe", {"lhdt"}},
-    ZoneAlias{"Europe/Moscow", {"msk"}},
-    ZoneAlias{"Europe/Volgograd", {"volt"}},
-    ZoneAlias{"Indian/Chagos", {"iot"}},
-    ZoneAlias{"Pacific/Easter", {"easst", "east"}},
-    ZoneAlias{"Pacific/Fakaofo", {"tkt"}},
-    ZoneAlias{"Pacific/Kiritimati", {"lint"}},
-    ZoneAlias{"Pacific/Kosrae", {"kost"}},
-    ZoneAlias{"Pacific/Niue", {"nut"}},
-    ZoneAlias{"Pacific/Rarotonga", {"ckt"}},
-};
-
-/// Seconds east of UTC of "cet" or "msk" at a moment that a clock there shows; nullopt: no such abbreviation.
-std::optional<int32_t> abbreviated_zone(const std::string& name, int64_t wall) {
-  const auto* const fixed = std::ranges::find(abbreviations, name, &Abbreviation::name);
-  if (fixed != abbreviations.end()) return fixed->minutes * 60;
-  const auto* const alias =
-      std::ranges::find_if(aliases, [&](const ZoneAlias& one) { return std::ranges::count(one.names, name) > 0; });
-  const auto zone = alias == aliases.end() ? std::nullopt : Zone::find(alias->zone);
-  return zone ? std::optional{zone->offset_of(absl::AsciiStrToUpper(name), zone->to_moment(wall))} : std::nullopt;
-}
 
 /// Of a word in lower case, from 1; nullopt: it names none.
 std::optional<int> month_of(std::string_view word) {
@@ -168,6 +69,7 @@ enum Part : uint16_t {
   halves = 64,
   eras = 128,
   weekdays = 256,
+  summers = 512,
   date = years | months | days_of_month
 };
 
@@ -191,6 +93,10 @@ class Decoder {
   }
 
   const WrittenTime& found() const { return out_; }
+  /// Of the day that the text names, if it does.
+  std::optional<int64_t> named_midnight() const {
+    return has(date) ? std::optional{CalendarDay{year_, month_, day_}.number().value_or(0) * day_microseconds} : std::nullopt;
+  }
   const std::string& unknown_zone() const { return unknown_zone_; }
 
  private:
@@ -216,6 +122,11 @@ class Decoder {
   Wrong date_field(const std::vector<Field>& fields, size_t i) {
     const std::string& text = fields[i].text;
     const bool digits = is_digit(text.front());
+    if (std::exchange(day_count_follows_, false)) {
+      const size_t sign = text.find('-');
+      const Wrong wrong = sign == text.npos ? Wrong::format : julian_day(text.substr(0, sign));
+      return wrong == Wrong::no ? zone_offset(text.substr(sign)) : wrong;
+    }
     const bool may_be_date =
         reading_ == TimeReading::moment ||
         (i == 0 && fields.size() > 1 && (fields.back().kind == FieldKind::date || fields[1].kind == FieldKind::time));
@@ -298,9 +209,11 @@ class Decoder {
       day_of_year_ = *value;
       return add(day_numbers | months | days_of_month);
     }
-    const bool is_year = size >= 3 || session_.first() == Zone::First::year;
+    const Styles::First first = session_.styles().first;
+    const bool is_year = size >= 3 || first == Styles::First::year;
     switch (seen) {
-      case none: return is_year ? set(year_, years) : session_.day_first() ? set(day_, days_of_month) : set(month_, months);
+      case none:
+        return is_year ? set(year_, years) : first == Styles::First::day ? set(day_, days_of_month) : set(month_, months);
       case years: return set(month_, months);
       case months: return month_in_letters_ && is_year ? set(year_, years) : set(day_, days_of_month);
       case years | months:
@@ -319,10 +232,7 @@ class Decoder {
     const std::string& text = fields[i].text;
     const size_t point = text.find('.');
     if (std::exchange(time_follows_, false)) return run_together(text, date);
-    if (std::exchange(day_count_follows_, false)) {
-      const auto number = number_of(text);
-      return number ? day_at(*number - julian_day_at_2000) : Wrong::format;
-    }
+    if (std::exchange(day_count_follows_, false)) return julian_day(text);
     if (reading_ == TimeReading::time_of_day) {
       if (point != text.npos && i == 0 && fields.back().kind == FieldKind::date) return three_parts(text);
       if (point != text.npos) return point > 2 ? run_together(text, date) : Wrong::format;
@@ -360,7 +270,7 @@ class Decoder {
     std::array<int64_t, 3> parts{};
     size_t count = 0;
     for (const std::string_view digits : split_at(text.substr(1), ":")) {
-      const auto value = number_of(digits);
+      const auto value = digits.empty() && count > 0 ? 0 : number_of(digits);
       if (!value || count == parts.size()) return Wrong::format;
       parts.at(count++) = *value;
     }
@@ -399,7 +309,8 @@ class Decoder {
       return complete({.wall = new_year(1970) * day_microseconds, .ahead = 0});
     if (reading_ == TimeReading::moment && (text == "infinity" || text == "+infinity" || text == "-infinity"))
       return complete({.infinity = text.starts_with('-') ? "-infinity" : "infinity"});
-    if (abbreviated_zone(text, 0)) return abbreviation_ = text, add(zones);
+    if (auto zone = Zone::abbreviated(text)) return zone_ = std::move(zone), add(zones);
+    if (text == "dst") return add(summers);
     if (const auto month = reading_ == TimeReading::moment ? month_of(text) : std::nullopt) return month_name(*month);
     if (text == "am" || text == "pm") return half_ = text.front(), add(halves);
     if (text == "ad" || text == "bc") return before_christ_ = text == "bc", add(eras);
@@ -419,6 +330,16 @@ class Decoder {
     if (!now_) return Wrong::format;
     const int64_t wall = session_.to_wall(*now_);
     return day_at(day_of(wall) + days_ahead);
+  }
+
+  /// "2460000", or "2460000.25" at six in the morning.
+  Wrong julian_day(const std::string& text) {
+    const size_t point = text.find('.');
+    const auto number = number_of(text.substr(0, point));
+    const Wrong wrong = number ? day_at(*number - julian_day_at_2000) : Wrong::format;
+    if (wrong != Wrong::no || point == text.npos) return wrong;
+    microsecond_ = static_cast<int64_t>(std::strtod(text.c_str() + point, nullptr) * day_microseconds);
+    return add(hours);
   }
 
   /// So many days after 2000-01-01.
@@ -447,15 +368,17 @@ class Decoder {
     const int64_t time = ((hour_ * 60 + minute_) * 60 + second_) * second + microsecond_;
     if (hour_ > 24 || minute_ > 59 || second_ > 60 || time > day_microseconds) return Wrong::range;
     if (!has(reading_ == TimeReading::moment ? date : hours)) return Wrong::format;
-    const int64_t midnight = has(date) ? CalendarDay{year_, month_, day_}.number().value_or(0) * day_microseconds : 0;
+    const int64_t midnight = named_midnight().value_or(0);
     out_.wall = reading_ == TimeReading::moment ? midnight + time : time;
     out_.day = reading_ == TimeReading::moment ? midnight / day_microseconds : 0;
-    if (!abbreviation_.empty()) out_.ahead = abbreviated_zone(abbreviation_, midnight + time);
+    if (has(summers) && (!has(zones) || (zone_ && zone_->next_change(new_year(1) * day_microseconds)))) return Wrong::format;
+    const int32_t summer = has(summers) ? 3600 : 0;
+    if (out_.ahead) *out_.ahead += summer;
     if (!zone_) return Wrong::no;
     const auto ahead = [&](int64_t wall) { return static_cast<int32_t>((wall - zone_->to_moment(wall)) / second); };
     const bool steady = has(date) || ahead(midnight) == ahead(midnight + 183 * day_microseconds);
     if (!steady) return Wrong::format;  // summer or winter?
-    out_.ahead = ahead(midnight + time);
+    out_.ahead = ahead(midnight + time) + summer;
     return Wrong::no;
   }
 
@@ -470,7 +393,8 @@ class Decoder {
     if ((has(months) && (month_ < 1 || month_ > 12)) || (has(days_of_month) && (day_ < 1 || day_ > 31))) return Wrong::day_range;
     if (!has(date)) return Wrong::no;
     const auto number = CalendarDay{year_, month_, day_}.number();
-    return !number ? Wrong::range : is_in_calendar(*number) ? Wrong::no : Wrong::year_range;
+    // A zone may bring the day before the first into the calendar.
+    return !number ? Wrong::range : is_in_calendar(*number) || is_in_calendar(*number + 1) ? Wrong::no : Wrong::year_range;
   }
 
   /// Of what stands behind a point, rounded to microseconds.
@@ -502,7 +426,6 @@ class Decoder {
   bool special_ = false;  // out_ is complete
   char half_ = '\0';      // 'a' and 'p' of the day
   std::optional<Zone> zone_;
-  std::string abbreviation_;
   std::string unknown_zone_;
   WrittenTime out_;
 };
@@ -594,7 +517,10 @@ SqlResult<std::string> stored_time(std::string_view text, uint32_t type, const Z
   if (!infinity.empty()) return std::string{infinity};
   if (clock) {
     const std::string time = time_text(wall - day * day_microseconds);
+    if (type == oid::timetz && ahead.value_or(0) / (16 * 3600) != 0)
+      return refuse("22009", fmt::format("time zone displacement out of range: \"{}\"", text));
     if (type == oid::time || ahead) return type == oid::time ? time : time + offset_text(*ahead);
+    if (const auto dated = decoder.named_midnight()) return time + session.offset(session.to_moment(*dated + wall));
     const bool is_known = now || session.offset(0) == session.offset(183 * day_microseconds);  // winter and summer
     return time + (is_known ? session.offset(now.value_or(0)) : "");
   }

@@ -1,5 +1,6 @@
 #include "sql/access/authorizer.hpp"
 
+#include <fmt/format.h>
 #include <sqlite3.h>
 
 #include <algorithm>
@@ -25,7 +26,9 @@
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/view_path.hpp"
 #include "sql/schema_text/view_text.hpp"
 
 namespace ddb::sql {
@@ -82,7 +85,22 @@ const Table* table_with_autoincrement(const Schema& schema) {
   return nullptr;
 }
 
+struct HiddenRows {
+  explicit HiddenRows(const Schema& schema)
+      : exist{has_security_notes(schema) ||
+              std::ranges::any_of(schema.views, [](const auto& entry) { return is_barrier_view(&entry.second); })} {}
+  bool exist;
+};
+
+/// The accesses of a statement that one role answers for.
+struct Liability {
+  Rights rights;
+  std::set<Touch> touched = {};
+};
+
 }  // namespace
+
+bool is_barrier_view(const View* view) { return view != nullptr && query_of(*view).options.is_barrier(); }
 
 struct Authorizer::Impl final : Examiner {
   Impl(std::function<Result<void>(sqlite3*)> all, std::function<void(sqlite3*, std::string_view)> for_one,
@@ -109,6 +127,7 @@ struct Authorizer::Impl final : Examiner {
   // Objects whose views and triggers are checked or being checked; true: with an inherited OR REPLACE.
   std::set<std::tuple<Right, uint64_t, bool>> entered;
   bool replaces = false;  // a statement uses REPLACE, which deletes rows
+  ViewPaths lending;      // its paths, if they count
   std::set<std::string> stand_ins;
 
   static int authorize(void* self, int action, const char* a, const char* b, const char* database, const char* context) {
@@ -273,9 +292,8 @@ struct Authorizer::Impl final : Examiner {
     return refuse(denied(kind, name, right));
   }
 
-  static bool may(const Touch& touch, const Table* table, uint64_t id, const Rights& rights) {
-    const Column* const column = table == nullptr ? nullptr : table->find_column(touch.column);
-    if (column != nullptr) return rights.may(touch.right, id, column->id);
+  bool may(const Touch& touch, uint64_t id, const Rights& rights) const {
+    if (const uint32_t column = granted_column_id(*schema, id, touch.column)) return rights.may(touch.right, id, column);
     return touch.column.empty() && touch.right == Right::select ? rights.may_some(touch.right, id) : rights.may(touch.right, id);
   }
 
@@ -288,7 +306,7 @@ struct Authorizer::Impl final : Examiner {
       if (table == nullptr && view == nullptr) continue;  // a catalog or a temporary object
       const uint64_t id = table != nullptr ? table->id : view->id;
       const std::string& name = table != nullptr ? table->name : view->name;
-      if (!may(touch, table, id, rights)) return deny(table != nullptr ? "table" : "view", name, touch.right);
+      if (!may(touch, id, rights)) return deny(table != nullptr ? "table" : "view", name, touch.right);
       if (!seen.emplace(touch.right, name).second) continue;
       if (auto done = on_behalf(touch.right, id, name, view, roles, depth + 1, passes_replace_on(touch, all)); !done) return done;
       if (auto done = followers_allowed(touch, roles, depth + 1); !done) return done;
@@ -408,11 +426,17 @@ struct Authorizer::Impl final : Examiner {
       const Table* const table = schema->find_table(touch.object);
       const View* const view = table == nullptr ? schema->find_object(touch.object) : nullptr;
       if (table == nullptr && view == nullptr) continue;
-      if (table != nullptr && !rights.bypasses_policies() &&
-          RowSecurity::of(*schema, table->name).applies(rights.owns(table->id)))
+      if (touch.right == Right::select && is_barrier_view(view) && !self->owns(view->id))
         return refuse(
             access_error(SqlState::insufficient_privilege,
-                         "permission denied for table " + table->name +
+                         fmt::format("permission denied for view {}: its security barrier cannot be kept here", view->name),
+                         "it is for queries of PostgreSQL clients, outside of triggers and temporary views")
+                .with(Cause::lacks_policies));
+      const auto partition = secured_partition(*schema, view);
+      if ((table != nullptr || partition) && rights.has_policies(*schema, partition ? *partition : *table))
+        return refuse(
+            access_error(SqlState::insufficient_privilege,
+                         "permission denied for table " + touch.object +
                              ": row-level security applies to this role, and its policies cannot be evaluated here",
                          "they are for queries and changes of PostgreSQL clients, outside of triggers and temporary views")
                 .with(Cause::lacks_policies));
@@ -470,6 +494,12 @@ struct Authorizer::Impl final : Examiner {
   std::optional<Rights> rights_of_view(uint64_t view) override {
     return grants->is_invoker_view(view) ? *self : rights_of_owner(view);
   }
+  const ViewPath* path_at(const ParsedStatement& s, size_t name) override { return lending.behind(s, name); }
+  std::optional<Rights> lent_rights(const ParsedStatement& s, size_t name) override {
+    const ViewPath* const path = path_at(s, name);
+    const View* const view = path != nullptr && !path->uses.empty() ? schema->find_view(path->uses.back().view) : nullptr;
+    return view != nullptr ? rights_of_view(view->id) : std::nullopt;
+  }
   std::optional<Rights> rights_of_owner(uint64_t object) const {
     const uint64_t owner = grants->owner_of(object);
     return owner == everybody ? Rights{} : Rights::of(*all_roles, grants, owner);
@@ -525,13 +555,91 @@ struct Authorizer::Impl final : Examiner {
   }
 
   /// Adds the columns of an INSERT, which SQLite does not report.
-  static void complete(const ParsedStatement& s, const Schema& schema, std::set<Touch>& all) {
+  static void complete(const ParsedStatement& s, std::set<Touch>& all) {
     const DmlHead& head = s.head.dml;
     if (s.head.kind != StatementKind::insert) return;
-    const Table* const table = schema.find_table(head.table);
-    if (table == nullptr || !head.has_columns) return;
-    all.erase({Right::insert, table->name, {}});
-    for (const std::string& column : head.column_names) all.insert({Right::insert, table->name, column});
+    const auto whole = std::ranges::find_if(
+        all, [&](const Touch& one) { return one.right == Right::insert && same_name(one.object, head.table); });
+    if (whole == all.end() || !head.has_columns) return;
+    const std::string name = all.extract(whole).value().object;
+    for (const std::string& column : head.column_names) all.insert({Right::insert, name, column});
+  }
+
+  /// The caller needs rights on the first view, and the owner of each view on the next one. Returns those that the last one lends.
+  SqlResult<Rights> follow(const ViewPath& path) {
+    if (auto named = check_scope(*self, *schema, path.uses.front().view, Right::usage); !named)
+      return std::unexpected(named.error());
+    std::optional<Rights> rights = *self;
+    for (auto use = path.uses.begin(); use != path.uses.end(); ++use) {
+      const View* const view = schema->find_view(use->view);
+      const Touch touch{use->right, use->view, use->column.empty() ? std::string{every_column} : use->column};
+      if (view == nullptr || !may(touch, view->id, *rights))
+        return deny(view != nullptr && view->kind() == ObjectKind::partition ? "table" : "view", use->view, use->right);
+      if (use + 1 == path.uses.end() || use[1].view != use->view) rights = rights_of_view(view->id);
+      if (!rights) return deny("view", use->view, use->right);
+    }
+    return *std::move(rights);
+  }
+
+  /// Divides a statement's accesses among roles; the caller comes first. To tell them apart, each source that has a ViewPath, or is
+  /// the changed relation once more, is replaced by a stand-in of its own.
+  SqlResult<std::vector<Liability>> liabilities_of(const ParsedStatement& s, const ViewPath* path) {
+    std::vector<Liability> out{{*self}};
+    std::map<std::string, std::pair<size_t, std::string>> meant;  // by lower-case name: the place in `out`, and the relation
+    Edits probe{s.text};
+    if (path != nullptr) {
+      const DmlHead change = explained_head(s).dml;
+      const auto lent = s.tree().root() != nullptr ? follow(*path) : deny("table", change.table, path->uses.front().right);
+      if (!lent) return std::unexpected(lent.error());
+      out.push_back({*lent});
+      meant[to_lower(change.table)] = {1, change.table};
+      for (const SourceName& source : sources_of(s)) {
+        const std::string name = s.name(source.name), stand_in = stage_name(std::to_string(source.name));
+        if (s.tree().common_table_at(source.name) != nullptr) continue;
+        // What a temporary view reads is the caller's, even if it is the changed table.
+        if (auto inside =
+                own_objects.empty() ? std::set<Touch>{} : touched_by(fmt::format("SELECT * FROM temp.{}", quote_name(name))))
+          out.front().touched.merge(*inside);
+        const auto owner = lent_rights(s, source.name);
+        if (source.name == change.target.last - 1 || (!owner && !same_name(name, change.table))) continue;
+        if (const auto added = add_stand_in(stand_in, name); !added) return std::unexpected(to_sql_error(added.error()));
+        meant[to_lower(stand_in)] = {owner ? out.size() : 0, name};
+        if (owner) out.push_back({*owner});
+        probe.replace(s.tokens[source.name].offset, s.tokens[source.name].end(),
+                      fmt::format("{}{}", quote_name(stand_in), s.is(source.name + 1, "AS") ? "" : " AS " + quote_name(name)));
+      }
+    }
+    auto all = touched_by(path != nullptr ? probe.apply() : std::string{s.cut(s.all())});
+    if (!all) return std::unexpected(to_sql_error(all.error()));
+    add_deletions({s.head}, false, *all);
+    complete(s, *all);
+    for (const Touch& touch : *all) {
+      if (const auto found = meant.find(to_lower(touch.object)); found == meant.end()) out.front().touched.insert(touch);
+      else out[found->second.first].touched.insert({touch.right, found->second.second, touch.column});
+    }
+    return out;
+  }
+
+  /// `paths`: nullptr if the caller answers for everything.
+  SqlResult<void> check_statement(const ParsedStatement& s, const ViewPaths* paths) {
+    lending = paths != nullptr ? *paths : ViewPaths{};
+    entered.clear();
+    const ViewPath* const path = path_of_target(s, paths);
+    const auto all = liabilities_of(s, path);
+    if (!all) return std::unexpected(all.error());
+    for (const Touch& touch : all->front().touched) {
+      if (schema->find_table(touch.object) == nullptr && schema->find_object(touch.object) == nullptr) continue;
+      if (auto done = check_scope(*self, *schema, touch.object, Right::usage); !done) return done;
+    }
+    if (auto done = check_scopes_of_calls(*self, *schema, s); !done) return done;
+    for (const Liability& one : *all)
+      if (auto done = check_rights(one.touched, one.rights); !done) return done;
+    if (!schema->derived<HiddenRows>()->exist) return {};
+    if (path != nullptr && secured_partition(*schema, schema->find_view(path->uses.back().view)))
+      if (auto done = check_unrestricted({{Right::select, path->uses.back().view, {}}}, *self); !done) return done;
+    for (const Liability& one : *all)
+      if (auto done = check_unrestricted(one.touched, one.rights); !done) return done;
+    return {};
   }
 };
 
@@ -541,10 +649,12 @@ Authorizer::Authorizer(std::function<Result<void>(sqlite3*)> extend, std::functi
 Authorizer::~Authorizer() = default;
 
 std::vector<std::string> Authorizer::used(const ParsedStatement& s, const std::shared_ptr<const Schema>& schema,
-                                          const std::vector<uint64_t>& of) {
+                                          const std::vector<uint64_t>& of, const ViewPaths* paths) {
   std::vector<std::string> found;
   if (!impl_->use(schema)) return found;
   std::vector<std::string> texts{std::string{s.cut({0, s.tokens.size()})}};
+  if (const ViewPath* const path = path_of_target(s, paths); path != nullptr && !path->uses.empty())
+    texts.push_back("SELECT * FROM main." + quote_name(path->uses.front().view));
   std::set<std::string> seen;
   while (!texts.empty()) {
     const auto touched = impl_->touched_by(texts.back());
@@ -562,7 +672,7 @@ std::vector<std::string> Authorizer::used(const ParsedStatement& s, const std::s
 }
 
 SqlResult<void> Authorizer::permits(const ParsedStatement& s, const std::shared_ptr<const Schema>& schema, const Access& roles,
-                                    const std::shared_ptr<const Access>& grants, const Rights& rights) {
+                                    const std::shared_ptr<const Access>& grants, const Rights& rights, const ViewPaths* paths) {
   if (rights.everything()) return {};
   impl_->grants = grants;
   impl_->all_roles = &roles;
@@ -575,17 +685,11 @@ SqlResult<void> Authorizer::permits(const ParsedStatement& s, const std::shared_
     if (auto may = impl_->followers_allowed(emptied, roles, 0); !may || !has_security_notes(*schema)) return may;
     return impl_->without_stand_ins(impl_->check_triggers(emptied, rights));
   }
-  auto touched = impl_->touched_by(std::string{s.cut({0, s.tokens.size()})});
-  if (!touched) return std::unexpected(to_sql_error(touched.error()));
-  impl_->add_deletions({s.head}, false, *touched);
-  Impl::complete(s, *schema, *touched);
-  for (const Touch& touch : *touched) {
-    if (schema->find_table(touch.object) == nullptr && schema->find_object(touch.object) == nullptr) continue;
-    if (auto may = check_scope(rights, *schema, touch.object, Right::usage); !may) return may;
-  }
-  if (auto may = check_scopes_of_calls(rights, *schema, s); !may) return may;
-  if (auto may = impl_->allowed(*touched, roles, rights, 0); !may || !has_security_notes(*schema)) return may;
-  return impl_->without_stand_ins(impl_->check_unrestricted(*touched, rights));
+  const ViewPath* const path = path_of_target(s, paths);
+  auto may = impl_->without_stand_ins(impl_->check_statement(s, path != nullptr && !path->uses.empty() ? paths : nullptr));
+  if (may || lacks_policies(may.error()) || path == nullptr || !path->is_lenient) return may;
+  auto own = impl_->without_stand_ins(impl_->check_statement(s, nullptr));
+  return own || lacks_policies(own.error()) ? own : may;
 }
 
 SqlResult<Secured> Authorizer::secured(const ParsedStatement& s, PolicyReader& reader) {

@@ -29,15 +29,20 @@ struct Touch {
 };
 
 class PolicyReader;
+struct ViewPath;
+struct ViewPaths;
 
 /// A statement with the policies of row-level security in it: see policies.hpp.
 struct Secured {
   std::string sql = {};
-  std::string table = {};  // the first whose policies it has
+  std::string table = {};  // the first whose policies it has, or else a view with security_barrier
   bool has_check = false;  // its last result column only checks the row, and is not for the client
 };
 
-/// Whether permits() has refused a statement only because row-level security applies.
+/// Whether it has security_barrier. It may be nullptr.
+bool is_barrier_view(const View* view);
+
+/// Whether permits() has refused a statement only because row-level security or a security barrier applies.
 bool lacks_policies(const SqlError& error);
 
 /// Belongs to one connection. Not thread-safe.
@@ -54,12 +59,12 @@ class Authorizer {
 
   /// Returns the names of the tables and views in `of` that the statement uses, directly or through a view.
   std::vector<std::string> used(const ParsedStatement& s, const std::shared_ptr<const Schema>& schema,
-                                const std::vector<uint64_t>& of);
+                                const std::vector<uint64_t>& of, const ViewPaths* paths = nullptr);
 
   /// `grants` are the current ones of the schema's database. For TRUNCATE, only the triggers are checked. Errors: 42501, naming
   /// the missing right; SQLite's error if the statement cannot be prepared, and so was not checked.
   SqlResult<void> permits(const ParsedStatement& s, const std::shared_ptr<const Schema>& schema, const Access& roles,
-                          const std::shared_ptr<const Access>& grants, const Rights& rights);
+                          const std::shared_ptr<const Access>& grants, const Rights& rights, const ViewPaths* paths = nullptr);
   /// Right after permits() has found that the statement lacks_policies(). Errors: as with_policies().
   SqlResult<Secured> secured(const ParsedStatement& s, PolicyReader& reader);
 

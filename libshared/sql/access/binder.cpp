@@ -13,6 +13,7 @@
 #include "sql/access/scram.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/schema/twin_names.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 #include "sql/tsearch/missing_library.hpp"
 
 namespace ddb::sql {
@@ -108,6 +109,8 @@ class RoleBinder : NameBinder {
     add(ReplaceRole{said.creates ? std::nullopt : std::optional{before}, std::move(after),
                     roles.secret.empty() ? mock_verifier(random_salt(), "secret").stored_key : Bytes{}});
     for (const std::string& group : said.groups) set_member({*id, role_id(group)});
+    for (const std::string& member : said.members) add(SetMember{stored_role(member).id, *id});
+    for (const std::string& admin : said.admins) add(SetMember{stored_role(admin).id, *id, true, true});
   }
 
   /// AccessDraft refuses a role that objects depend on, because it sees all databases.
@@ -184,6 +187,7 @@ class GrantBinder : NameBinder {
 
   void bind(const request::GrantRights& said) {
     if (said.on == On::future_objects) return bind_defaults(said);
+    if (said.on == On::types) return check_types_stay_open(said);
     std::vector<GrantTarget> targets;
     for (const request::Object& name : said.objects) add_targets(said, name, targets);
     const std::vector<uint64_t> to = grantees(said.grantees);
@@ -222,7 +226,7 @@ class GrantBinder : NameBinder {
     }
   }
 
-  /// DROP OWNED drops no tables, because their rows would go with them.
+  /// DROP OWNED drops no objects here. The sessions of PostgreSQL's clients have done that before.
   void bind(const request::OwnedBy& said) {
     const uint64_t heir = said.heir ? role_id(*said.heir) : everybody;
     for (const std::string& name : said.roles) {
@@ -264,6 +268,13 @@ class GrantBinder : NameBinder {
     return ids;
   }
 
+  /// While PUBLIC has USAGE, no other grant or revocation changes who may use a type or a language.
+  void check_types_stay_open(const request::GrantRights& said) {
+    if ((said.rights & ~static_cast<Rightset>(Right::usage)) != 0) throw invalid("invalid privilege type for a type or language");
+    if (std::ranges::count(grantees(said.grantees), everybody) > 0 && !said.gives)
+      throw access_error(SqlState::feature_not_supported, "revoking a type or a language from PUBLIC is not supported");
+  }
+
   std::string stored_name(const request::Object& name) const {
     return name.schema.empty() || name.schema == "main" ? name.name : stored_name_of(schema, {name.schema, name.name});
   }
@@ -294,11 +305,10 @@ class GrantBinder : NameBinder {
   }
 
   uint32_t column_of(const GrantTarget& target, const std::string& name) const {
-    if (schema.views.contains(target.id))
-      throw access_error(SqlState::feature_not_supported,
-                         "rights on columns of a view are not supported: grant them on the view \"" + target.name + "\"");
-    const bool is_table = schema.tables.contains(target.id) && target.whole == all_columns;
-    if (const Column* const column = is_table ? schema.tables.at(target.id).find_column(name) : nullptr) return column->id;
+    if (const uint32_t id = target.whole == all_columns ? granted_column_id(schema, target.id, name) : all_columns) return id;
+    if (schema.views.contains(target.id) && query_of(schema.views.at(target.id)).column_names().empty())
+      throw access_error(SqlState::feature_not_supported, "rights on the columns of \"" + target.name + "\" are not supported",
+                         "grant them on all of it, or on a view that lists its columns");
     throw access_error(SqlState::undefined_column,
                        fmt::format("column \"{}\" of relation \"{}\" does not exist", name, target.name));
   }
@@ -370,7 +380,7 @@ class GrantBinder : NameBinder {
     for (const std::string& name : said.makers) makers.push_back(role_id(name));
     for (const request::Object& name : said.objects) scopes.push_back(scope(name).id);
     const std::vector<uint64_t> to = grantees(said.grantees);
-    if (said.future == DefaultsOn::unrecorded) return;
+    if (said.future == DefaultsOn::unrecorded) return check_types_stay_open(said);
     const Rightset possible = rights_of_kind(said.future), wanted = said.all ? possible : said.rights;
     if ((wanted & ~possible) != 0 || wanted == 0) throw invalid("invalid privilege type for " + to_lower(to_string(said.future)));
     if (said.future == DefaultsOn::schemas && !scopes.empty())
@@ -407,7 +417,8 @@ DefaultsOn defaults_on(ObjectKind kind) {
   if (kind == ObjectKind::sequence) return DefaultsOn::sequences;
   if (kind == ObjectKind::routine) return DefaultsOn::functions;
   if (kind == ObjectKind::schema) return DefaultsOn::schemas;
-  return is_type_kind(kind) || kind == ObjectKind::extension ? DefaultsOn::unrecorded : DefaultsOn::tables;
+  return is_type_kind(kind) || kind == ObjectKind::extension || kind == ObjectKind::collation ? DefaultsOn::unrecorded
+                                                                                              : DefaultsOn::tables;
 }
 
 }  // namespace

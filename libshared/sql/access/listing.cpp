@@ -16,11 +16,11 @@ namespace ddb::sql {
 namespace {
 
 /// "SELECT (a), UPDATE (a)"
-std::string rights_text(Rightset rights, const Column* column = nullptr) {
+std::string rights_text(Rightset rights, const std::string& column = {}) {
   std::vector<std::string> words;
   for (const Right right : each_right(rights))
-    words.push_back(column == nullptr ? std::string{to_string(right)}
-                                      : fmt::format("{} ({})", to_string(right), quote_name(column->name)));
+    words.push_back(column.empty() ? std::string{to_string(right)}
+                                   : fmt::format("{} ({})", to_string(right), quote_name(column)));
   return fmt::format("{}", fmt::join(words, ", "));
 }
 
@@ -31,10 +31,16 @@ std::string granted_object(const Schema& schema, uint64_t object) {
                                    : std::string{stored_name_of_object(schema, object)};
 }
 
-/// nullptr: the grant is on a whole object, or its column was dropped.
-const Column* granted_column(const Schema& schema, const Grant& grant) {
-  const auto table = schema.tables.find(grant.object);
-  return table == schema.tables.end() || grant.column == all_columns ? nullptr : table->second.column(grant.column);
+/// Empty: the grant is on a whole object, or its column was dropped.
+std::string granted_column(const Schema& schema, const Grant& grant) {
+  if (grant.column == all_columns) return {};
+  if (schema.views.contains(grant.object)) {
+    const std::vector<std::string> names = query_of(schema.views.at(grant.object)).column_names();
+    return grant.column <= names.size() ? names[grant.column - 1] : "";
+  }
+  const Column* const column =
+      schema.tables.contains(grant.object) ? schema.tables.at(grant.object).column(grant.column) : nullptr;
+  return column != nullptr ? column->name : "";
 }
 
 std::string closing_statement(const std::string& function) { return "REVOKE EXECUTE ON FUNCTION " + function + " FROM PUBLIC"; }
@@ -93,10 +99,10 @@ void append_grants(const Schema& schema, const Access& roles, uint64_t object, s
   for (const Grant& grant : scope.empty() ? schema.access->grants : on_scope) {
     if (grant.object != object) continue;
     const Role* const role = roles.find(grant.role);
-    const Column* const column = granted_column(schema, grant);
+    const std::string column = granted_column(schema, grant);
     const bool on_sequence = grant.column == key_sequence_column && has_key_sequence(schema.tables.at(object));
     if (role == nullptr && grant.role != everybody) continue;
-    if (column == nullptr && grant.column != all_columns && !on_sequence) continue;
+    if (column.empty() && grant.column != all_columns && !on_sequence) continue;
     const std::string target = on_sequence ? quote_name(key_sequence_name(schema, schema.tables.at(object))) : name;
     for (const GrantSource& source : grantors_of(grant)) {
       const Role* const grantor = roles.find(source.grantor);

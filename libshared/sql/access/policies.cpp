@@ -14,8 +14,10 @@
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema_text/partition_tree.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/view_path.hpp"
 #include "sql/schema_text/view_text.hpp"
 
 namespace ddb::sql {
@@ -75,6 +77,7 @@ class Securer {
     const Head head = explained_head(s);
     changed_ = head.dml.table;
     out_.sql = secured({.s = s, .head = head, .rights = rights});
+    if (out_.table.empty()) out_.table = barrier_;
     out_.has_check = out_.has_check && s.head.kind != StatementKind::explain;
     return error_ ? SqlResult<Secured>{std::unexpect, *std::move(error_)} : std::move(out_);
   }
@@ -85,7 +88,8 @@ class Securer {
     const ParsedStatement& s;
     Head head = {};
     const Rights& rights;
-    bool stored = false;  // its sources have "main." before them
+    bool stored = false;   // its sources have "main." before them
+    bool is_lent = false;  // the rights are those of a ViewPath, for one source
   };
 
   void fail(SqlState state, std::string message, std::string hint = {}) {
@@ -110,8 +114,15 @@ class Securer {
   }
 
   bool is_restricted(const Table* table, const Rights& rights) const {
-    return table != nullptr && !rights.bypasses_policies() &&
-           RowSecurity::of(schema_, table->name).applies(rights.owns(table->id));
+    return table != nullptr && rights.has_policies(schema_, *table);
+  }
+
+  /// A partition's policies take the place of its root's, so only the root's owner may have written them.
+  std::optional<Table> partition_with_policies(const std::string& name) {
+    auto partition = secured_partition(schema_, schema_.find_view(name));
+    if (partition && grants_.owner_of(partition->id) != grants_.owner_of(schema_.find_table(root_of(schema_, name))->id))
+      cannot("table " + name, "its partitioned table has another owner");
+    return partition;
   }
 
   /// Tables and views of the schema that a name in FROM certainly means. A statement that says "main." is one of ddb's own, and needs all rows.
@@ -149,19 +160,31 @@ class Securer {
     if (target != nullptr) tables.push_back(changed);
     const HarmlessConditions harmless{s, std::move(tables), [&](std::string_view name) { return reader_.is_cast(name); }};
 
-    const bool restricts_target = is_restricted(target, text.rights);
-    Edits edits{s.text}, probe = restricts_target ? stand_in_for_target(text, *target) : Edits{s.text};
-    for (const ReadSource& source : sources) secure_source(text, source, harmless, edits, probe);
+    const auto lent = target != nullptr ? examiner_.lent_rights(s, changed.name) : std::nullopt;
+    const std::vector<ViewPath::Use> uses = lent ? examiner_.path_at(s, changed.name)->uses : std::vector<ViewPath::Use>{};
+    if (lent) partition_ = partition_with_policies(uses.back().view);
+    const bool of_partition = lent && partition_;
+    if (of_partition && uses.front().view != uses.back().view) cannot("table " + partition_->name, "a view cannot change it");
+    const Text of_target{s, text.head, lent && !of_partition ? *lent : text.rights};
+    const bool restricts_target = is_restricted(of_partition ? &*partition_ : target, of_target.rights);
+    const bool replaces_target = restricts_target || lent;
+    Edits edits{s.text}, probe = replaces_target ? stand_in_for_target(text, *target) : Edits{s.text};
+    for (const ReadSource& source : sources) {
+      const auto owner = text.stored ? std::nullopt : examiner_.lent_rights(s, source.name);
+      secure_source({s, text.head, owner ? *owner : text.rights, text.stored, owner.has_value()}, source, harmless, edits, probe);
+    }
     if (error_) return {};
     const std::set<Touch> left = found(examiner_.touched_by(probe.apply()));
     require(examiner_.check_unrestricted(left, text.rights));
-    if (!restricts_target) return edits.apply();
+    if (!replaces_target) return edits.apply();
     for (const Touch& touch : touched)
-      if (changes_it(touch)) require(examiner_.check_triggers(touch, text.rights));
+      if (changes_it(touch)) require(examiner_.check_triggers(touch, of_target.rights));
+    if (!restricts_target) return edits.apply();
     const auto reads_it = [&](const Touch& touch) {
       return touch.right == Right::select && touch.object == stage_name(target->name) && !touch.column.empty();
     };
-    secure_change(text, *target, std::ranges::any_of(left, reads_it), harmless.of_target(changed, change.where), edits);
+    const bool reads = of_partition ? uses.back().right == Right::select : std::ranges::any_of(left, reads_it);
+    secure_change(of_target, *target, reads, harmless.of_target(changed, change.where), edits);
     return edits.apply();
   }
 
@@ -170,18 +193,27 @@ class Securer {
   void secure_source(const Text& text, const ReadSource& source, const HarmlessConditions& harmless, Edits& edits, Edits& probe) {
     const ParsedStatement& s = text.s;
     const std::string name = s.name(source.name);
-    const Table* const table = schema_.find_table(name);
+    const auto partition = partition_with_policies(name);
+    const Table* const table = partition && is_restricted(&*partition, text.rights) ? &*partition : schema_.find_table(name);
     const View* const view = table == nullptr ? schema_.find_view(name) : nullptr;
     const size_t begin = s.tokens[source.name - (text.stored ? 2 : 0)].offset, end = s.tokens[source.name].end();
     if (view != nullptr ? examiner_.check_unrestricted({{Right::select, name, {}}}, text.rights).has_value()
                         : !is_restricted(table, text.rights)) {
       if (!text.stored && table != nullptr) edits.insert(begin, "main.");  // it is taken for a table from now on
+      if (!text.is_lent) return;
+      (void)found(examiner_.add_stand_in(read_stand_in(name), name));
+      probe.replace(begin, end, quote_name(read_stand_in(name)));
       return;
     }
     const std::string& object = table != nullptr ? table->name : view->name;
     const std::string columns = found(examiner_.add_stand_in(read_stand_in(object), object));
     const std::string alias = source.alias == source.name ? " AS " + quote_name(name) : "";
-    const std::string rows = table != nullptr ? visible_rows(text, source, *table, harmless) : rows_of_view(*view, columns);
+    std::string rows = table != nullptr ? visible_rows(text, source, *table, harmless) : rows_of_view(*view, columns);
+    if (is_barrier_view(view)) {
+      const std::string label = fmt::format("visible_{}", ++names_);
+      rows = fmt::format("SELECT * FROM ({}) AS {} WHERE 1{} LIMIT -1 OFFSET 0", rows, label, harmless.of_source(source, label));
+      barrier_ = view->name;
+    }
     // There the name of the changed table means the changed row, at any depth: see rewrite_dml().
     const DmlHead& change = text.head.dml;
     if (view != nullptr && !change.returning.empty() && source.name >= change.returning.first)
@@ -288,6 +320,9 @@ class Securer {
 
   // Changes.
 
+  /// Returns the table whose policies a change of this one has to meet.
+  const Table& governing(const Table& target) const { return partition_ ? *partition_ : target; }
+
   /// A stand-in has no indexes, so an upsert names none.
   Edits stand_in_for_target(const Text& text, const Table& table) {
     const ParsedStatement& s = text.s;
@@ -306,8 +341,8 @@ class Securer {
   /// `reads`: it names columns of the table's rows, which then have to be visible.
   RowTests tests_of_change(const Text& text, const Table& table, bool reads, std::string_view command, bool is_new,
                            const std::string& alias) {
-    RowTests out = tests_of(table, command, is_new, quote_name(alias), text.rights);
-    for (RowTest& test : reads ? tests_of(table, "select", false, quote_name(alias), text.rights) : RowTests{})
+    RowTests out = tests_of(governing(table), command, is_new, quote_name(alias), text.rights);
+    for (RowTest& test : reads ? tests_of(governing(table), "select", false, quote_name(alias), text.rights) : RowTests{})
       if (std::ranges::count(out, test.sql, &RowTest::sql) == 0) out.push_back(std::move(test));
     return out;
   }
@@ -322,10 +357,10 @@ class Securer {
   }
 
   /// The WHERE at the end of the statement's body, which it may lack, becomes the last branch of a CASE that begins so.
-  static void guard(const Text& text, TokenSpan where, const std::string& start, Edits& edits) {
-    if (where.empty()) return edits.insert(end_of_body(text), fmt::format(" WHERE {} 1 END ", start));
+  static void guard(const Text& text, TokenSpan where, const std::string& start, Edits& edits, const std::string& rest = {}) {
+    if (where.empty()) return edits.insert(end_of_body(text), fmt::format(" WHERE {} 1{} END ", start, rest));
     edits.insert(text.s.tokens[where.first].offset, fmt::format(" {} (", start));
-    edits.insert(end_of_body(text), ") END ");
+    edits.insert(end_of_body(text), fmt::format("){} END ", rest));
   }
 
   /// `comparisons`: the harmless ones of its WHERE.
@@ -336,16 +371,22 @@ class Securer {
     const bool upserts = !upsert.set.empty();
     reads = reads || upserts || !upsert.key.empty();
     if (!change.upsert.empty()) secure_conflicts(text, upsert, table, reads, edits);
-    if (!inserts) {
-      const std::string& alias = change.alias.empty() ? table.name : change.alias;
+    const std::string& alias = change.alias.empty() ? table.name : change.alias;
+    if (!inserts && is_locked_source(text.s, std::max(change.target.last, change.alias_clause.last) -
+                                                 1)) {  // MERGE skips no row that it has found
+      const std::string visible = all_met(tests_of(governing(table), "select", false, quote_name(alias), text.rights));
+      const RowTests tests = tests_of(governing(table), deletes ? "delete" : "update", false, quote_name(alias), text.rights);
+      guard(text, change.where, fmt::format("{0}{1} AND CASE WHEN {0} THEN CASE WHEN", visible, comparisons), edits,
+            fmt::format(" THEN CASE{} ELSE 1 END END", violations(tests, table, " (USING expression)")));
+    } else if (!inserts) {
       const std::string met = all_met(tests_of_change(text, table, reads, deletes ? "delete" : "update", false, alias));
       guard(text, change.where, fmt::format("{0}{1} AND CASE WHEN {0} THEN", met, comparisons), edits);
     }
     if (deletes) return;
     // RETURNING knows no alias, and cannot tell whether an upsert has found a row.
     std::string check = violations(tests_of_change(text, table, reads, inserts ? "insert" : "update", true, table.name), table);
-    if (upserts && all_met(tests_of(table, "update", false, "updated", text.rights)) != "(0)")
-      check += violations(tests_of(table, "update", true, quote_name(table.name), text.rights), table);
+    if (upserts && all_met(tests_of(governing(table), "update", false, "updated", text.rights)) != "(0)")
+      check += violations(tests_of(governing(table), "update", true, quote_name(table.name), text.rights), table);
     if (change.returning.empty()) edits.insert(end_of_body(text), fmt::format(" RETURNING CASE{} END ", check));
     else edits.insert(text.s.tokens[change.returning.last - 1].end(), fmt::format(", CASE{} END ", check));
     out_.has_check = true;
@@ -379,9 +420,11 @@ class Securer {
   Examiner& examiner_;
   PolicyReader& reader_;
   Secured out_;
+  std::optional<Table> partition_;  // that the statement changes, if it has policies
   std::optional<SqlError> error_;
   std::string changed_;                              // the table that the statement changes, whose name is no alias in RETURNING
   std::set<std::pair<uint64_t, uint64_t>> reading_;  // tables whose policies for SELECT are being written, and for which role
+  std::string barrier_;                              // a view with security_barrier that it reads
   size_t names_ = 0;
   size_t steps_ = 0;
 };

@@ -5,7 +5,7 @@
 //
 // SE14. Nothing that can fail or has an effect is evaluated for a row that a policy hides: its error would tell of the row. SQLite orders the
 //       conditions of one query as it likes, so the LIMIT and the CASE keep the statement's own apart. Plain comparisons are copied next to the
-//       policies, where an index can serve them; a query that has no others needs no LIMIT.
+//       policies, where an index can serve them; a query that has no others needs no LIMIT. A view with security_barrier gets the same LIMIT.
 //
 // A mistake here must not show rows. So the examiner is shown each text with stand-ins for the tables that have got their policies, and refuses it
 // if it touches a restricted table all the same.
@@ -55,6 +55,10 @@ class Examiner {
   virtual Result<std::string> add_stand_in(const std::string& name, const std::string& object) = 0;
   /// The rights that a view's query runs with. nullopt: its owner does not exist any more.
   virtual std::optional<Rights> rights_of_view(uint64_t view) = 0;
+  /// Of the relation at this token of the statement itself. nullptr: it has none that counts.
+  virtual const ViewPath* path_at(const ParsedStatement& s, size_t name) = 0;
+  /// The rights that it lends. nullopt: none.
+  virtual std::optional<Rights> lent_rights(const ParsedStatement& s, size_t name) = 0;
 };
 
 /// Of a query or a change whose rights have been checked. 42501: it touches a restricted table where no policies can be put; 42P17: they need

@@ -8,6 +8,8 @@
 #include <vector>
 
 #include "sql/access/grants.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/row_security.hpp"
 
 namespace ddb::sql {
 
@@ -28,6 +30,17 @@ Error no_such_role(const std::string& name) {
 
 Error duplicate_role(const std::string& name) {
   return access_error(SqlState::duplicate_object, "role \"" + name + "\" already exists");
+}
+
+uint32_t granted_column_id(const Schema& schema, uint64_t relation, std::string_view column) {
+  if (const auto table = schema.tables.find(relation); table != schema.tables.end()) {
+    const Column* const found = table->second.find_column(column);
+    return found != nullptr ? found->id : all_columns;
+  }
+  if (!schema.views.contains(relation)) return all_columns;
+  const std::vector<std::string> names = query_of(schema.views.at(relation)).column_names();
+  const auto found = std::ranges::find(names, column);
+  return found == names.end() ? all_columns : static_cast<uint32_t>(found - names.begin()) + 1;
 }
 
 std::optional<Rights> Rights::of(const Access& roles, std::shared_ptr<const Access> grants, uint64_t role) {
@@ -63,6 +76,11 @@ bool Rights::owns(uint64_t object) const {
   if (everything()) return true;
   const uint64_t owner = effective_owner(*grants_, object);
   return owner != everybody && acts_as_.contains(owner);
+}
+
+bool Rights::has_policies(const Schema& schema, const Table& table) const {
+  if (bypasses_policies() || (lifts_force_ && owns(table.id))) return false;
+  return RowSecurity::of(schema, table.name).applies(owns(table.id));
 }
 
 template <class Fits>

@@ -10,6 +10,7 @@
 
 #include "base/result.hpp"
 #include "sql/parse/access.hpp"
+#include "sql/parse/schema.hpp"
 
 namespace ddb::sql {
 
@@ -20,6 +21,9 @@ Rightset rights_of_kind(DefaultsOn kind);
 Error denied(std::string_view kind, std::string_view name, Right right);
 Error no_such_role(const std::string& name);
 Error duplicate_role(const std::string& name);
+
+/// Returns Grant::column for a column of a table or view; that of a view is its place, from 1. all_columns: there is none.
+uint32_t granted_column_id(const Schema& schema, uint64_t relation, std::string_view column);
 
 /// Not everybody may call this function.
 bool is_restricted(const Access& grants, uint64_t function);
@@ -46,6 +50,10 @@ class Rights {
 
   bool everything() const { return grants_ == nullptr; }
   bool bypasses_policies() const { return everything() || bypasses_policies_; }
+  /// Makes FORCE ROW LEVEL SECURITY count for nothing.
+  void lift_force() { lifts_force_ = true; }
+  /// Whether policies decide which rows of the table the role gets.
+  bool has_policies(const Schema& schema, const Table& table) const;
   uint64_t role() const { return role_; }
   /// It is that role, or a member of it that has its rights.
   bool acts_as(uint64_t role) const { return everything() || acts_as_.contains(role); }
@@ -77,6 +85,7 @@ class Rights {
   std::shared_ptr<const Access> grants_;
   uint64_t role_ = everybody;
   bool bypasses_policies_ = false;
+  bool lifts_force_ = false;
   std::set<uint64_t> acts_as_;
 };
 

@@ -122,18 +122,185 @@ bool takes_level_13(const Table& table) {
          std::ranges::any_of(table.indexes, has_type_order, &Index::columns) || std::ranges::any_of(table.second, takes_level_13);
 }
 
+/// A partition key by hash, of an expression or of a partition; or a foreign key that is off, or sets only some of its columns.
+bool has_keys_of_level_14(const Table& table) {
+  const TableDescriptor& declared = descriptor_of(table);
+  const auto is_computed = [](const PartitionColumns::Part& part) { return part.tokens.last > part.tokens.first + 1; };
+  const auto& key = declared.partition_key;
+  if (declared.ignores_keys) return true;
+  return (key && (key->strategy == PartitionColumns::Strategy::hash || std::ranges::any_of(key->parts, is_computed))) ||
+         std::ranges::any_of(declared.checks, [](const auto& check) { return check.partition && check.partition->key; }) ||
+         std::ranges::any_of(declared.foreign_keys, [](const auto& one) { return !one.set_on_delete.empty(); });
+}
+
+/// Release 0.4.0 attaches a table without a DEFAULT, or with a sequence, and gives it the root's.
+bool is_partition_of_level_14(const View& view) {
+  const auto* const partition = object_as<PartitionDescriptor>(view);
+  if (partition != nullptr && partition->ignores_keys) return true;
+  return partition != nullptr && std::ranges::any_of(partition->defaults, [](const auto& own) {
+           return !own.second.empty() && drawn_by({.name = {}, .type = {}, .default_sql = own.second, .missing = {}}).empty();
+         });
+}
+
+bool is_trigger_of_level_14(const Trigger& trigger, const Schema& schema) {
+  const TriggerDescriptor& declared = descriptor_of(trigger);
+  return declared.marks != TriggerMarks{} || (!declared.note.empty() && schema.find_view(trigger.table) != nullptr);
+}
+
 /// The functions that release 0.4.0 lacks, each from this number of arguments on. scripts/check-upgrade compares the two programs.
-constexpr std::pair<const char*, size_t> functions_of_level_14[]{
-    {"pg_let", 0},         {"pg_hold", 0},          {"pg_held", 0},
-    {"pg_typed", 0},       {"pg__range", 3},        {"sequence_uncalled_value", 0},
-    {"pg_interval_of", 0}, {"pg_interval_part", 0}, {"pg_spread", 0}};
+constexpr std::pair<const char*, size_t> functions_of_level_14[]{{"pg_word_similarity", 0},
+                                                                 {"pg_has_similar_words", 0},
+                                                                 {"pg_let", 0},
+                                                                 {"pg_hold", 0},
+                                                                 {"pg_held", 0},
+                                                                 {"pg_typed", 0},
+                                                                 {"pg__range", 3},
+                                                                 {"sequence_uncalled_value", 0},
+                                                                 {"pg_interval_of", 0},
+                                                                 {"pg_interval_part", 0},
+                                                                 {"pg_case", 0},
+                                                                 {"pg_array_slice", 4},
+                                                                 {"pg_spread", 0}};
+
+/// Those that it lacks with any number.
+constexpr std::string_view names_of_level_14[]{"has_language_privilege",
+                                               "has_type_privilege",
+                                               "jsonb_path_exists_tz",
+                                               "jsonb_path_match_tz",
+                                               "jsonb_path_query_array_tz",
+                                               "jsonb_path_query_first_tz",
+                                               "jsonb_set_lax",
+                                               "pg__datemultirange",
+                                               "pg__int4multirange",
+                                               "pg__int8multirange",
+                                               "pg__jsonpath",
+                                               "pg__nummultirange",
+                                               "pg__tsmultirange",
+                                               "pg__tstzmultirange",
+                                               "pg__xid",
+                                               "pg_abbrev",
+                                               "pg_advisory_lock_shared",
+                                               "pg_advisory_unlock_shared",
+                                               "pg_advisory_xact_lock_shared",
+                                               "pg_array_leaves",
+                                               "pg_bit_and",
+                                               "pg_bit_or",
+                                               "pg_bit_xor",
+                                               "pg_broadcast",
+                                               "pg_like_bytes",
+                                               "pg_char",
+                                               "pg_char_number",
+                                               "pg_char_to_encoding",
+                                               "pg_collation_version",
+                                               "pg_column_is_updatable",
+                                               "pg_combined_addresses",
+                                               "pg_combined_macaddrs",
+                                               "pg_count_elements",
+                                               "pg_current_key",
+                                               "pg_difference",
+                                               "pg_family",
+                                               "pg_find_function",
+                                               "pg_find_object",
+                                               "pg_function_name",
+                                               "pg_interval_percentile",
+                                               "current_query",
+                                               "pg_listening_channels",
+                                               "pg_fold_ranges",
+                                               "pg_format_array",
+                                               "pg_get_bit",
+                                               "pg_get_partition_constraintdef",
+                                               "pg_has_lexemes",
+                                               "pg_hash_remainder",
+                                               "pg_hostmask",
+                                               "pg_inet_merge",
+                                               "pg_json_headline",
+                                               "pg_json_lines",
+                                               "pg_json_of_elements",
+                                               "pg_json_path_rows_tz",
+                                               "pg_json_record",
+                                               "pg_json_records",
+                                               "pg_json_tsvector",
+                                               "pg_json_without_all",
+                                               "pg_labels_between",
+                                               "pg_levenshtein",
+                                               "pg_lexeme_positions",
+                                               "pg_lexeme_statistics",
+                                               "pg_metaphone",
+                                               "pg_multirange",
+                                               "pg_multirange_has",
+                                               "pg_multirange_hull",
+                                               "pg_multirange_join",
+                                               "pg_multirange_of",
+                                               "pg_multirange_parts",
+                                               "pg_multirange_test",
+                                               "pg_netmask",
+                                               "pg_network",
+                                               "pg_normalize",
+                                               "pg_partition_root",
+                                               "pg_real_acosd",
+                                               "pg_real_asind",
+                                               "pg_real_atan2d",
+                                               "pg_real_atand",
+                                               "pg_real_cosd",
+                                               "pg_real_cotd",
+                                               "pg_real_sind",
+                                               "pg_real_tand",
+                                               "pg_regexp_replace_from",
+                                               "pg_row_hash",
+                                               "pg_send",
+                                               "pg_set_bit",
+                                               "pg_set_masklen",
+                                               "pg_set_weights",
+                                               "pg_size_bytes",
+                                               "pg_soundex",
+                                               "pg_timetz_in",
+                                               "pg_timetz_moved",
+                                               "pg_timetz_on",
+                                               "pg_timetz_part",
+                                               "pg_try_advisory_lock_shared",
+                                               "pg_try_advisory_xact_lock_shared",
+                                               "pg_uuid_of_name",
+                                               "pg_with_element",
+                                               "pg_with_field",
+                                               "pg_with_slice",
+                                               "pg_xid",
+                                               "querytree",
+                                               "row_security_active",
+                                               "setseed",
+                                               "to_regtype",
+                                               "ts_delete",
+                                               "ts_filter",
+                                               "ts_lexize",
+                                               "ts_rewrite",
+                                               "uuid_generate_v1mc"};
+
+/// Of an order, or a column's type that has one. Release 0.4.0 knows only ICU's.
+bool is_new_language(std::string_view text) { return text.contains("-x-libc"); }
+
+bool has_new_languages(const Table& table) {
+  const auto sorts_by_one = [](const std::vector<KeyColumn>& key) {
+    return std::ranges::any_of(key, involves_language, &KeyColumn::type_order);
+  };
+  return std::ranges::any_of(table.columns, is_new_language, &Column::type) || sorts_by_one(table.primary_key) ||
+         std::ranges::any_of(table.indexes, sorts_by_one, &Index::columns);
+}
+
+bool has_multirange_key(const Table& table) {
+  const auto has_one = [](const std::vector<KeyColumn>& key) {
+    return std::ranges::any_of(key, [](const KeyColumn& part) { return part.type_order.contains("pg_multirange"); });
+  };
+  return has_one(table.primary_key) || std::ranges::any_of(table.indexes, has_one, &Index::columns);
+}
 
 bool computes_at_level_14(const ExpressionUses& uses) {
   const auto is_called = [&](const auto& function) {
     const auto found = uses.functions.find(function.first);
     return found != uses.functions.end() && found->second >= function.second;
   };
-  const auto orders_arrays = [](const std::string& name) { return name.ends_with("[]"); };
+  const auto orders_arrays = [](const std::string& name) { return name.ends_with("[]") || is_new_language(name); };
+  const auto is_new = [](const auto& function) { return std::ranges::count(names_of_level_14, function.first) > 0; };
+  const auto orders_multiranges = [](const std::string& name) { return name.contains("pg_multirange"); };
+  if (std::ranges::any_of(uses.functions, is_new) || std::ranges::any_of(uses.collations, orders_multiranges)) return true;
   return std::ranges::any_of(functions_of_level_14, is_called) || std::ranges::any_of(uses.collations, orders_arrays) ||
          uses.routines.contains("pg_check_parts") || uses.routines.contains("pg_session_call");
 }
@@ -141,7 +308,8 @@ bool computes_at_level_14(const ExpressionUses& uses) {
 bool any_computes_at_level_14(const auto& tables, const auto& views, const auto& triggers) {
   const auto computes = [](const auto& object) { return computes_at_level_14(descriptor_of(object).uses); };
   const auto has_such = [](const Table& table) {
-    return any_expressions(table, computes_at_level_14) || table.has_key_beside_rowid() ||
+    return any_expressions(table, computes_at_level_14) || has_check_exceptions(table) || table.has_key_beside_rowid() ||
+           has_new_languages(table) || has_multirange_key(table) ||
            std::ranges::any_of(table.second, &Table::has_key_beside_rowid);
   };
   return std::ranges::any_of(tables, has_such) || std::ranges::any_of(views, computes) || std::ranges::any_of(triggers, computes);
@@ -154,10 +322,15 @@ SchemaLevel level_of(const Schema& schema) {
   if (any_computes_at_level_14(values(schema.tables), values(schema.views), values(schema.triggers))) return {14, "0.5.0"};
   for (const OpenMigration& open : schema.open)
     if (any_computes_at_level_14(open.next.tables, open.next.objects, open.next.triggers)) return {14, "0.5.0"};
+  if (!schema.collations.empty()) return {14, "0.5.0"};
   if (has_twin_of_other_schema(schema.tables) || has_twin_of_other_schema(schema.objects())) return {14, "0.5.0"};
-  if (std::ranges::any_of(schema.triggers, [](const auto& entry) { return descriptor_of(entry.second).is_disabled; }))
+  if (std::ranges::any_of(values(schema.tables), has_keys_of_level_14) ||
+      std::ranges::any_of(values(schema.views), is_partition_of_level_14) ||
+      std::ranges::any_of(values(schema.triggers), [&](const Trigger& one) { return is_trigger_of_level_14(one, schema); }))
     return {14, "0.5.0"};
   if (std::ranges::any_of(schema.objects(), [](const auto& entry) { return misleads_earlier_releases(entry.second); }))
+    return {14, "0.5.0"};
+  if (std::ranges::any_of(values(schema.views), [](const View& one) { return query_of(one).options != ViewOptions{}; }))
     return {14, "0.5.0"};
   if (schema.access && (schema.access->size_limit != 0 || schema.access->restricts_owners())) return {14, "0.5.0"};
   if (schema.access && schema.access->needs_scopes()) return {13, "0.4.0"};

@@ -44,9 +44,13 @@ constexpr uint32_t level_of_drafted_settings = 14;
 ///      Or Access::needs_scopes(): an earlier program would ignore a REVOKE or security_invoker, and lose it
 ///  14  roles and rights have a key each (stored_access.hpp). That depends on the stored form, so SchemaStore adds it.
 ///      Or a table has its primary key beside its rowid (schema/rowid_layout.hpp): an earlier ALTER TABLE would lose its rows.
+///      Or a view has ViewOptions, which an earlier program would ignore
 ///      Or the database has a size limit, or Access::restricts_owners(): an earlier program would ignore it, and lose it
 ///      Or a schema leaves names in public, or a name implies another kind (old_definitions.hpp): an earlier program would infer wrongly
 ///      Or a definition uses a function, a built-in routine or an order of arrays that 0.4.0 lacks: as in 6
+///      Or partitions are nested, by hash or by an expression, or have their own triggers, policies or DEFAULTs; triggers or keys are
+///      switched, or one is for the statements on a view; or ON DELETE sets some columns: an earlier program would store other rows
+///      Or there is a locale, a user's collation, or a key in a language's order: an earlier program would compare bytes
 SchemaLevel level_of(const Schema& schema);
 
 /// refused: this program does not know all of it.

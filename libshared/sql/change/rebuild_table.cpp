@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "sql/change/add_primary_key.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/declared_columns.hpp"
 #include "sql/parse/head.hpp"
@@ -10,9 +11,12 @@
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/in_doubt_schema.hpp"
 #include "sql/schema/shadow_catalog.hpp"
+#include "sql/schema/shadow_reader.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
@@ -84,7 +88,7 @@ std::string copying(const Table& table, const std::string& to, const ConvertedCo
       table.primary_key.empty() || (table.has_key_beside_rowid() && !may_become_rowid) ? rowid_name(table) : "";
   if (!rowid.empty()) add(rowid, rowid);
   for (const Column& one : table.columns) {
-    if (one.generated == Generated::no)
+    if (one.generated == Generated::no || changed.contains(one.id))
       add(quote_name(one.name), changed.contains(one.id) ? changed.at(one.id) : quote_name(one.name));
   }
   return "INSERT INTO main." + quote_name(to) + " (" + names + ") SELECT " + values + " FROM main." + quote_name(table.name);
@@ -96,6 +100,7 @@ bool needs_new_rows(const ParsedStatement& s, const TableDescriptor& added, cons
   if (column.is_stored || added.primary_key().primary) return true;
   // With a new CHECK SQLite tests all of the table's, on a connection that cannot call routines.
   if (!added.checks.empty() && !(descriptor_of(table).uses.routines.empty() && added.uses.routines.empty())) return true;
+  if (!added.checks.empty() && has_check_exceptions(table)) return true;
   const ParsedStatement value = parse_statement(s.cut(column.default_value));
   // SQLite adds only a literal, which may have a sign and parentheses.
   return value.tree().may_have(value.all(), [&](const SyntaxNode& node) {
@@ -113,12 +118,14 @@ struct RebuildChange {
   bool new_values = false;
 };
 
-/// ALTER [COLUMN] name TYPE ... USING value, or SET EXPRESSION AS (value), which stands in `part`. False: it is neither.
+/// ALTER [COLUMN] name TYPE ... USING value, SET EXPRESSION AS (value) or DROP EXPRESSION, which stands in `part`.
+/// False: it is none of these.
 Result<bool> change_column(const ParsedStatement& s, TokenSpan part, const ParsedStatement& create, const Table& table,
                            RebuildChange& out) {
   const size_t name = part.first + (s.is(part.first + 1, "COLUMN") ? 2 : 1);
-  const bool generates = s.is(name + 1, "SET") && s.is(name + 2, "EXPRESSION") && s.is(name + 3, "AS") &&
-                         s.symbol(name + 4, "(") && skip_parentheses(s, name + 4, part.last) == part.last;
+  const bool drops = s.is(name + 1, "DROP") && s.is(name + 2, "EXPRESSION") && name + 3 == part.last;
+  const bool generates = drops || (s.is(name + 1, "SET") && s.is(name + 2, "EXPRESSION") && s.is(name + 3, "AS") &&
+                                   s.symbol(name + 4, "(") && skip_parentheses(s, name + 4, part.last) == part.last);
   const auto wanted = parse_alter_table("ALTER TABLE t " + std::string{s.cut(part)});
   const bool converts = wanted && wanted->change == AlterTable::Change::type && !wanted->value.empty();
   if (!s.is(part.first, "ALTER") || (!generates && !converts)) return false;
@@ -132,8 +139,15 @@ Result<bool> change_column(const ParsedStatement& s, TokenSpan part, const Parse
                            : Result<void>{};
       !fits)
     return std::unexpected(fits.error());
-  if (converts) return replace_type(create, column->name, wanted->text, out.edits), true;
+  if (converts && column->generated != Generated::no) out.values.erase(column->id);
+  if (converts) return replace_type(create, column->name, wanted->text, true, out.edits), true;
   const TokenSpan value = descriptor_of(table).column(column->name).generation_tokens;
+  if (drops) {  // [GENERATED ALWAYS] AS (value) [STORED | VIRTUAL]
+    const size_t first = value.first - (create.is(value.first - 3, "ALWAYS") ? 4 : 2);
+    const size_t last = value.last + (create.is_any(value.last + 1, {"STORED", "VIRTUAL"}) ? 1 : 0);
+    out.edits.replace(create.tokens[first].offset, create.tokens[last].end(), "");
+    return out.values[column->id] = quote_name(column->name), true;
+  }
   out.edits.replace(create.tokens[value.first - 1].offset, create.tokens[value.last].end(),
                     std::string{s.cut({name + 4, part.last})});
   return true;
@@ -149,6 +163,7 @@ Result<std::optional<RebuildChange>> change_of(const ParsedStatement& s, const P
     return out;
   }
   const TokenSpan actions{s.head.name.last, s.tokens.size()};
+  if (actions.first + 1 == actions.last && s.is(actions.first, "REBUILD")) return out.new_values = true, out;
   for (const TokenSpan part : split_row(s, actions)) {
     const auto changed = part.empty() ? false : change_column(s, part, create, table, out);
     if (!changed) return std::unexpected(changed.error());
@@ -168,7 +183,45 @@ Result<std::optional<RebuildChange>> change_of(const ParsedStatement& s, const P
   return out;
 }
 
+/// The table's text after a change that keeps its values; empty: the statement is none.
+Result<std::string> text_after(const ParsedStatement& alter, const Table& table, const Schema& schema) {
+  if (parse_add_primary_key(alter.text)) {
+    const ParsedStatement create = parse_statement(table.sql);
+    const std::string key{alter.cut({alter.head.name.last + 1, alter.tokens.size()})};
+    return std::string{table.sql}.insert(create.tokens[element_list(create).last].offset, ", " + key);
+  }
+  const auto wanted = parse_alter_table(alter.text);
+  if (!wanted || wanted->change == AlterTable::Change::expire || wanted->change == AlterTable::Change::index_comment) return "";
+  if (wanted->change == AlterTable::Change::definition) return wanted->text;
+  const auto after = altered(*wanted, schema);
+  return after ? Result<std::string>{after->sql} : std::unexpected(after.error());
+}
+
 }  // namespace
+
+Result<std::optional<TemporaryRewrite>> rewrite_of_temporary(const ParsedStatement& alter, const std::string& script) {
+  PrivateDb copy;
+  const Schema schema = copy.run(script) ? read_schema(copy.get(), {}).value_or(Schema{}) : Schema{};
+  if (schema.tables.size() != 1) return std::nullopt;
+  const Table& table = schema.tables.begin()->second;
+  auto change = change_of(alter, parse_statement(table.sql), table);
+  const auto text = !change   ? std::unexpected(change.error())
+                    : *change ? (*change)->edits.apply()
+                              : text_after(alter, table, schema);
+  if (!text) return std::unexpected(text.error());
+  const ParsedStatement create = parse_statement(*text);
+  if (create.head.tag != "CREATE TABLE") return std::nullopt;
+  const std::string body{create.cut({create.head.name.last, create.tokens.size()})};
+  TemporaryRewrite out{table.name, "CREATE TEMP TABLE " + quote_name(table.name) + " " + body, {}, {}};
+  for (const Column& column : table.columns) {
+    const bool is_converted = *change && (*change)->values.contains(column.id);
+    if (column.generated != Generated::no && !is_converted) continue;
+    out.columns.append(out.columns.empty() ? "" : ", ").append(quote_name(column.name));
+    out.values.append(out.values.empty() ? "" : ", ")
+        .append(is_converted ? (*change)->values.at(column.id) : quote_name(column.name));
+  }
+  return out;
+}
 
 Result<std::optional<TableRebuild>> rebuild_for(std::string_view ddl, const Schema& schema) {
   const ParsedStatement s = parse_statement(ddl);
@@ -226,9 +279,13 @@ std::vector<Successor> successors(const Schema& before, const Schema& after) {
     if (const auto found = key != nullptr ? find_sequence(after, drawn_by(*key)) : std::nullopt; found && !found->of_key())
       all.back().key_sequence = found->table->id;
   }
-  for (const auto& [id, was] : before.objects())
-    if (const SchemaObject* const is = after.objects().contains(id) ? nullptr : after.find_object(was.name))
-      all.push_back({.of = id, .id = is->id});
+  for (const auto& [id, was] : before.objects()) {
+    const SchemaObject* const is = after.objects().contains(id) ? nullptr : after.find_object(was.name);
+    if (is == nullptr) continue;
+    all.push_back({.of = id, .id = is->id});
+    const size_t columns = query_of(was).column_names().size();
+    for (uint32_t column = 1; column <= columns; ++column) all.back().columns.emplace(column, column);
+  }
   for (const auto& [id, was] : before.triggers) {
     if (after.triggers.contains(id)) continue;
     for (const Trigger* const is : after.triggers_of(was.table))

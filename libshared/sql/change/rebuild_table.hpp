@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/schema/alter_table.hpp"
 
@@ -22,10 +23,20 @@ struct TableRebuild {
   std::vector<std::string> after;   // the old table goes; its name, indexes, triggers and what spoke of it come back
 };
 
-/// For ALTER TABLE ... TYPE ... USING and SET EXPRESSION, of one column or several, DROP CONSTRAINT of a UNIQUE or PRIMARY KEY, and ADD COLUMN of a key, of a generated column
+/// For ALTER TABLE ... REBUILD (SV5), TYPE ... USING, SET and DROP EXPRESSION, of one column or several, DROP CONSTRAINT of a UNIQUE or PRIMARY KEY, and ADD COLUMN of a key, of a generated column
 /// that is STORED, or with a DEFAULT that is no constant. nullopt: another statement, or it leaves rows as they are. Errors: failed, there
 /// is no such table or column.
 Result<std::optional<TableRebuild>> rebuild_for(std::string_view ddl, const Schema& schema);
+
+/// What an ALTER TABLE makes of a temporary table.
+struct TemporaryRewrite {
+  std::string table;
+  std::string create;   // its new CREATE TEMP TABLE
+  std::string columns;  // that get values, as a list
+  std::string values;   // over an old row
+};
+/// For all forms that SQLite lacks. `script`: creates the table and its indexes. nullopt: the statement is SQLite's own.
+Result<std::optional<TemporaryRewrite>> rewrite_of_temporary(const ParsedStatement& alter, const std::string& script);
 
 /// Whether the statement may concern a column that was made anew between these schemas, with another type.
 bool meets_new_type(std::string_view statement, const Schema& before, const Schema& now);

@@ -12,6 +12,7 @@
 #include "codec/row.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/row/collation_versions.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/sqlite_values.hpp"
 
@@ -144,7 +145,8 @@ std::optional<Bytes> parent_key(const ForeignKey& key, Bytes prefix, const std::
     const auto part = std::ranges::find(parts, column.id, &KeyColumn::column);
     const bool is_text = std::holds_alternative<std::string_view>(values[i]);
     const bool converts = is_text ? column.affinity >= Affinity::numeric : column.affinity == Affinity::text;
-    if (part == parts.end() || collation_name(*part) != collation_name(key.parent_part(i)) || converts) return std::nullopt;
+    if (part == parts.end() || converts || !finds_equal(*part, collation_name(key.parent_part(i)))) return std::nullopt;
+    if (part->collation == Collation::of_type && other_collation_version(*key.parent) != nullptr) return std::nullopt;
     ordered[static_cast<size_t>(part - parts.begin())] = values[i];
   }
   if (append_parts(prefix, parts, ordered) || prefix.size() > env::user_key_bytes_max) return std::nullopt;
@@ -560,7 +562,7 @@ Result<void> ForeignKeyChecks::act_alone(const Gone& gone, const NewerRows& newe
   std::string where = refers(key, parameters);
   std::string set;  // empty: the children go
   if (action == KeyAction::set_null || action == KeyAction::set_default) {
-    set = set_list(key, action);
+    set = set_list(key, deleted);
   } else if (action == KeyAction::cascade && !deleted) {
     for (const Value& value : gone.after) parameters.push_back(codec::to_view(value));
     set = cascade_list(key, [&](size_t place) { return fmt::format("?{}", key.child_columns.size() + place + 1); });
@@ -597,7 +599,7 @@ Result<void> ForeignKeyChecks::act_together(std::span<const Gone> all, const New
       for (const auto& child : newer_children(newer, parent)) parents_.spare(child);
     }
     const std::string where = parents_.where();
-    const std::string set = !cascades                   ? set_list(key, action)
+    const std::string set = !cascades                   ? set_list(key, all.front().after.empty())
                             : all.front().after.empty() ? ""
                                                         : cascade_list(key, std::bind_front(&ParentSet::new_value, &parents_));
     const auto done =

@@ -11,6 +11,16 @@ ForeignKeyIndex::ForeignKeyIndex(const Schema& schema, const ForeignKeyIndex* ea
   std::vector<ForeignKey> own = foreign_keys(schema);
   at_once = parents_that_show(schema, own);
   add(std::move(own));
+  // SE17: anybody can write the mark, so that of a parent does not turn off the key of another owner.
+  for (auto& [table, roles] : by_table[false]) {
+    if (!descriptor_of(schema.tables.at(table)).ignores_keys) continue;
+    const auto is_off = [&, parent = table](const ConstraintId& id) {
+      return !schema.access || schema.access->owner_of(id.child) == schema.access->owner_of(parent) ||
+             descriptor_of(schema.tables.at(id.child)).ignores_keys;
+    };
+    roles.as_child.clear();
+    std::erase_if(roles.as_parent, is_off);
+  }
   if (schema.beyond != nullptr) add(keys_beyond(schema, *schema.beyond));
 }
 

@@ -9,6 +9,7 @@
 #include "sql/parse/effects.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/table_query.hpp"
+#include "sql/row/collation_versions.hpp"
 #include "sql/row/one_row_table.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema_text/sqlite_features.hpp"
@@ -76,7 +77,7 @@ class ByKeyReader {
     for (const KeyColumn& part : table_.key_columns()) {
       const Column* const column = table_.column(part.column);
       if (column == nullptr || column->generated != Generated::no) return false;
-      if (part.collation != Collation::binary || column->collation != Collation::binary) return false;  // BI4
+      if (part.equality() != Collation::binary || column->collation != Collation::binary) return false;  // BI4
       const auto term = std::ranges::find_if(terms, [&](const SyntaxNode* one) {
         return one->is(NodeKind::binary) && s_.symbol(one->token, "=") && scope_.column((*one)[0]) == column;
       });
@@ -85,7 +86,7 @@ class ByKeyReader {
       form_.key.push_back(*std::move(value));
       terms.erase(term);
     }
-    return terms.empty();
+    return terms.empty() && other_collation_version(table_) == nullptr;
   }
 
   const TableScope& scope_;
@@ -213,7 +214,7 @@ class ByKeyCompiler {
     };
     std::string failures;
     for (const TableDescriptor::Check& check : stage.checks) {
-      if (!is_plain_check(check.expression)) return false;
+      if (check.has_exceptions || !is_plain_check(check.expression)) return false;
       if (s_.head.kind == StatementKind::insert || std::ranges::any_of(check.names, is_assigned))
         failures += fmt::format(" WHEN NOT {} THEN 0", with_postgres_calls_qualified(check.expression));
     }

@@ -33,6 +33,7 @@ struct RunningStatement {
   bool has_truncate_privilege = false;  // as in its Request
   bool fills_new_table = false;         // as in its StatementOptions
   StatementEffects effects = {};        // the same
+  uint64_t partition = 0;               // the same
   bool locks_found_rows = false;        // a change locks the rows that it finds by a scan (K5)
   bool keeps_changes = false;           // it has failed, and ON CONFLICT FAIL keeps what it had done
   int64_t rows_before_failure = 0;      // that it had changed itself

@@ -1,8 +1,17 @@
 #include "sql/execute/constraint_timing.hpp"
 
+#include <sqlite3.h>
+
+#include "sql/parse/foreign_messages.hpp"
+
 namespace ddb::sql {
 
 ConstraintTiming::ConstraintTiming(const ExecutionContext& context) : ExecutionContext{context} {
+  work_.add_function(check_waiver_function, 1, this, [](sqlite3_context* call, int, sqlite3_value** values) {
+    auto& self = Workspace::owner_of<ConstraintTiming>(call);
+    const auto table = static_cast<uint64_t>(sqlite3_value_int64(values[0]));
+    sqlite3_result_int(call, self.settings_.ignores_checks && self.privileges_.known_rights().owns(table) ? 1 : 0);
+  });
   work_.foreign_keys().refer_by([this](ForeignKeyChecks::Lookup lookup) {
     if (txn_) txn_->reader().refer(lookup == ForeignKeyChecks::Lookup::by_row_key);
     const bool by_index = lookup == ForeignKeyChecks::Lookup::by_index;  // as FOR KEY SHARE, which leaves the entries unlocked
@@ -89,7 +98,8 @@ SqlResult<void> ConstraintTiming::begin_triggers(const Plan& plan) {
   work_.triggers().begin_part(stack_.is_nested());
   if (!plan.triggers) return {};
   const auto begin = [&](Event event) {
-    return work_.triggers().begin({.triggers = plan.triggers, .event = event, .assigned = plan.assigned});
+    return work_.triggers().begin(
+        {.triggers = plan.triggers, .event = event, .assigned = plan.assigned, .partition = stack_.statement().partition});
   };
   if (plan.kind != StatementKind::insert) return begin(plan.kind == StatementKind::update ? Event::update : Event::erase);
   auto begun = begin(Event::insert);

@@ -57,10 +57,10 @@ SqlResult<int64_t> DirectWriter::write(const BoundPlan& bound, const Stages::Fou
   if (needs_rowid) sqlite3_set_last_insert_rowid(work_.db(), row.rowid);
   if (auto written = work_.stages().change_row(table.id, before, erases ? nullptr : &row, settings_.foreign_keys); !written)
     return errors_.of_store(written.error());
-  if (bound.plan->columns.empty()) return 1;
+  if (bound.plan->main.columns() == 0) return 1;  // it may have a check that the client does not get
   auto returned = plan.returned(bound.values, row);
   if (!returned) return errors_.of_step();
-  rows.push_back(*std::move(returned));
+  if (!bound.plan->columns.empty()) rows.push_back(*std::move(returned));
   return 1;
 }
 

@@ -96,9 +96,11 @@ SqlResult<Outcome> Executor::run_nested(const Request& request, RowSink& sink, A
 SqlResult<Outcome> Executor::plan_and_run(const Request& request, RowSink& sink, Attempt attempt) {
   ReadTables& tables = work_.tables();
   const env::LockMode locks = request.options.locks;
+  stack_.statement().partition = request.options.partition;
   tables.lock_several(stack_.statement().locks_found_rows);
   if (request.parsed != nullptr && request.parsed->head.kind == StatementKind::pragma)
     return stored_pragmas_.run(*request.parsed, locks != env::LockMode::none);
+  const Restore through{work_.planner().view_paths(), request.options.view_paths.get()};
   const auto bound = preparer_.bind(request);
   if (!bound) return std::unexpected(bound.error());
   Plan& plan = *bound->plan;
@@ -161,7 +163,8 @@ SqlResult<void> Executor::admit(const Request& request, Plan& plan) {
   // SQLite forgets an interrupt that came during a wait for statistics.
   if (auto goes_on = plan.variants ? progress_.check_interrupt() : SqlResult<void>{}; !goes_on) return goes_on;
   const bool has_policies = !plan.secured.empty();
-  if (auto may = has_policies ? settings_.options.policies->admits(plan.secured) : SqlResult<void>{}; !may) return may;
+  const bool hides_rows = has_policies && !is_barrier_view(work_.schema()->find_view(plan.secured));
+  if (auto may = hides_rows ? settings_.options.policies->admits(plan.secured) : SqlResult<void>{}; !may) return may;
   privileges_.watch(request.has_truncate_privilege ? std::string_view{} : request.sql, has_policies);
   for (const std::string& table : plan.audited) settings_.options.audit(plan.tag, table, nullptr);
   if (!plan.changes()) return {};
@@ -204,12 +207,13 @@ SqlResult<std::vector<ColumnInfo>> Executor::describe(std::string_view sql) {
   return (*plan)->columns;
 }
 
-Result<void> Executor::use_triggers(bool on) {
-  if (work_.stages().uses_triggers() == on) return {};
+Result<void> Executor::use_triggers(bool on, bool as_replica) {
+  if (work_.stages().uses_triggers() == on && work_.triggers().acts_as_replica() == as_replica) return {};
   if (stack_.is_running() && !stack_.begin_nested_definition())
     return fail(Code::refused, "a function cannot turn triggers on or off while the calling statement reads rows",
                 "change the table by a statement of its own");
   work_.stages().use_triggers(on);
+  work_.triggers().act_as_replica(as_replica);
   work_.invalidate();
   return txn_ ? work_.install(work_.schema()) : Result<void>{};
 }

@@ -37,7 +37,7 @@ class Executor {
   /// Returns the columns of a query or change, without running it. Needs a transaction.
   SqlResult<std::vector<ColumnInfo>> describe(std::string_view sql);
   /// Enables or disables user-defined triggers. refused: a running statement needs them as they are.
-  Result<void> use_triggers(bool on);
+  Result<void> use_triggers(bool on, bool as_replica = false);
 
   const ExecutionContext& context() const { return context_; }
   SessionSettings& settings() { return settings_; }

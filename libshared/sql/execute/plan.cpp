@@ -24,6 +24,7 @@
 #include "sql/read/long_conditions.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/typed_table.hpp"
+#include "sql/schema_text/view_path.hpp"
 #include "sql/write/new_values.hpp"
 #include "sql/write/pieces.hpp"
 #include "sql/write/plain_stage.hpp"
@@ -131,21 +132,24 @@ MisleadingForms Planner::forms_of(const ParsedStatement& s) {
   return all == own || reads_only_tables() ? own : all;
 }
 
-std::shared_ptr<Plan> Planner::find(std::string_view sql) {
+std::shared_ptr<Plan> Planner::find(std::string_view sql, const ViewPaths* paths) {
   if (sql.size() > text_bytes_max) return nullptr;
   const auto found = by_text_.find(sql);
   if (found == by_text_.end()) return nullptr;
   kept_.splice(kept_.begin(), kept_, found->second);
   const std::shared_ptr<Plan>* plan = &found->second->plan;
-  while (*plan != nullptr && ((*plan)->is_running || (*plan)->role != role_)) plan = &(*plan)->next;
+  const auto has_paths = [&](const ViewPaths* own) { return own == paths || (own != nullptr && paths != nullptr && *own == *paths); };
+  while (*plan != nullptr && ((*plan)->is_running || (*plan)->role != role_ || !has_paths((*plan)->view_paths.get())))
+    plan = &(*plan)->next;
   return *plan;
 }
 
 std::shared_ptr<Plan> Planner::keep(const ParsedStatement& s, std::shared_ptr<Plan> shared) {
   if (s.text.size() > text_bytes_max || is_own_) return shared;
   shared->role = role_;
+  if (view_paths_ != nullptr) shared->view_paths = std::make_shared<const ViewPaths>(*view_paths_);
   if (const auto known = by_text_.find(s.text); known != by_text_.end()) {
-    if (find(s.text) == nullptr) shared->next = std::exchange(known->second->plan, shared);
+    if (find(s.text, view_paths_) == nullptr) shared->next = std::exchange(known->second->plan, shared);
     return shared;
   }
   kept_.push_front({std::string{s.text}, shared});

@@ -28,6 +28,7 @@ namespace ddb::sql {
 
 class BatchPlan;
 class FragmentPlan;
+struct ViewPaths;
 
 namespace optimize {
 class PlanVariants;
@@ -91,6 +92,7 @@ struct Plan {
   Assigned assigned{};                          // known if there are any
   std::optional<RowChange> rows{};              // it runs row by row
   uint64_t role = everybody;                    // whose rights it was made with
+  std::shared_ptr<const ViewPaths> view_paths{};  // that it was checked with
   Waivers waivers{};                            // under which it was last found to be allowed
   bool is_running = false;
   std::shared_ptr<Plan> next{};                 // of the same text: for another role, or for a run within this one's
@@ -123,8 +125,10 @@ class Planner {
 
   /// Plans are kept and found for this role from now on.
   void plan_for(uint64_t role) { role_ = role; }
+  /// Those of the statement that is being planned or run; nullptr: none. Plans are kept for these.
+  const ViewPaths*& view_paths() { return view_paths_; }
   /// A plan made before that does not run now; nullptr: none.
-  std::shared_ptr<Plan> find(std::string_view sql);
+  std::shared_ptr<Plan> find(std::string_view sql, const ViewPaths* paths = nullptr);
   /// Prepares a statement that is none of transaction control, PRAGMA, and DDL but for temporary objects.
   SqlResult<std::shared_ptr<Plan>> make(const ParsedStatement& s);
   /// The same of the executor's own text, which may have reserved names and is not kept. `whole`: false if it writes one row of a RowChange.
@@ -167,6 +171,7 @@ class Planner {
   const ProgramTriggers& programs_;
   const SessionOptions& options_;
   uint64_t role_ = everybody;
+  const ViewPaths* view_paths_ = nullptr;
   bool is_own_ = false;      // make_own() is at work
   bool is_one_row_ = false;  // for one row
   const Schema* schema_ = nullptr;

@@ -6,6 +6,7 @@
 
 #include "sql/access/policies.hpp"
 #include "sql/parse/sources.hpp"
+#include "sql/schema_text/view_path.hpp"
 
 namespace ddb::sql {
 
@@ -49,7 +50,7 @@ bool may_need_any_view(const ParsedStatement& s, const Schema& schema) {
 }  // namespace
 
 SqlResult<std::shared_ptr<Plan>> Preparer::plan(std::string_view sql) {
-  if (auto found = work_.planner().find(sql)) return found;
+  if (auto found = work_.planner().find(sql, work_.planner().view_paths())) return found;
   return make_checked(parse_statement(sql));
 }
 
@@ -63,10 +64,10 @@ SqlResult<std::shared_ptr<Plan>> Preparer::make_checked(const ParsedStatement& s
   const bool needs_stage = s.head.kind != StatementKind::select && (stack_.is_writing() || stack_.is_in_stage()) &&
                            stack_.is_nested() && !changes_shadow_table(s);
   if (auto may = needs_stage ? stack_.begin_nested_write() : SqlResult<void>{}; !may) return std::unexpected(may.error());
-  auto may = authorize(s);
+  auto may = authorize(s, work_.planner().view_paths());
   auto made = may ? make_unchecked(s) : make_with_policies(s, std::move(may.error()));
   if (const auto& schema = work_.schema(); made && settings_.options.audit && schema->access && !schema->access->audited.empty())
-    (*made)->audited = privileges_.authorizer().used(s, schema, schema->access->audited);
+    (*made)->audited = privileges_.authorizer().used(s, schema, schema->access->audited, work_.planner().view_paths());
   return made;
 }
 
@@ -81,7 +82,10 @@ SqlResult<std::shared_ptr<Plan>> Preparer::make_unchecked(const ParsedStatement&
     work_.tables().expect(forms);
     made = work_.planner().make(s);
   }
-  if (made) (*made)->forms = forms;
+  if (!made) return made;
+  (*made)->forms = forms;
+  const ViewPath* const path = path_of_target(s, work_.planner().view_paths());
+  if (path != nullptr && path->has_check && (*made)->changes() && !(*made)->columns.empty()) (*made)->columns.pop_back();
   return made;
 }
 
@@ -99,7 +103,7 @@ SqlResult<std::shared_ptr<Plan>> Preparer::make_with_policies(const ParsedStatem
   return work_.planner().keep(s, *std::move(made));
 }
 
-SqlResult<void> Preparer::authorize(const ParsedStatement& s) {
+SqlResult<void> Preparer::authorize(const ParsedStatement& s, const ViewPaths* paths) {
   if (privileges_.role() == everybody) return {};
   const auto rights = privileges_.rights();
   if (!rights) return std::unexpected(to_sql_error(rights.error()));
@@ -108,7 +112,7 @@ SqlResult<void> Preparer::authorize(const ParsedStatement& s) {
   if (s.head.kind >= StatementKind::create && s.head.kind <= StatementKind::alter) work_.forget_checked_plans();
   auto may = stack_.statement().has_truncate_privilege
                  ? privileges_.check(parse_statement("TRUNCATE " + quote_name(s.head.dml.table)))
-                 : privileges_.check(s);
+                 : privileges_.check(s, paths);
   if (may || may.error().sqlstate == "42501") return may;
   // The session's own connection has the better message. If it accepts the statement, nobody knows what that would read.
   const auto made = make_unchecked(s);
@@ -119,7 +123,8 @@ SqlResult<void> Preparer::authorize(const ParsedStatement& s) {
 }
 
 SqlResult<BoundPlan> Preparer::bind(const Request& request) {
-  if (auto found = work_.planner().find(request.sql)) return bind(std::move(found), request.parameters);
+  if (auto found = work_.planner().find(request.sql, work_.planner().view_paths()))
+    return bind(std::move(found), request.parameters);
   if (request.is_fragment) return bind_fragment(request);
   if (request.parsed != nullptr) return bind_new(*request.parsed, request.parameters);
   return bind_new(parse_statement(request.sql), request.parameters);

@@ -35,7 +35,7 @@ class Preparer {
   /// Borrows the parameters, and has the optimizer choose for them. 07001: they do not fit the statement.
   SqlResult<BoundPlan> bind(std::shared_ptr<Plan> plan, std::span<const Parameter> parameters) const;
   /// Checks the role's privileges for a statement that gets an internal plan.
-  SqlResult<void> authorize(const ParsedStatement& s);
+  SqlResult<void> authorize(const ParsedStatement& s, const ViewPaths* paths = nullptr);
   /// True if a change is running, and `s` changes a shadow table of a virtual table's module.
   bool changes_shadow_table(const ParsedStatement& s) const;
 

@@ -62,16 +62,26 @@ SqlResult<void> Privileges::as_owner(uint64_t object, const std::function<void(u
 
 void Privileges::while_defining(uint64_t table, const std::function<void()>& body) {
   if (role_ == everybody || !grants_ || !grants_->restricts_owners()) return body();
-  const auto define = [this](std::optional<uint64_t> next) {
-    defined_ = next;
-    rights_schema_.reset();
-    work_.forget_checked_plans();
-    (void)rights();  // the next statement meets an error itself
-  };
-  const auto outer = defined_;
-  define(table);
+  const auto outer = std::exchange(defined_, table);
+  renew_rights();
   body();
-  define(outer);
+  defined_ = outer;
+  renew_rights();
+}
+
+void Privileges::without_force(const std::function<void()>& body) {
+  if (role_ == everybody || role_ == unforced_ || !has_security_notes(*txn_.present_schema())) return body();
+  const uint64_t outer = std::exchange(unforced_, role_);
+  renew_rights();
+  body();
+  unforced_ = outer;
+  renew_rights();
+}
+
+void Privileges::renew_rights() {
+  rights_schema_.reset();
+  work_.forget_checked_plans();
+  (void)rights();  // the next statement meets an error itself
 }
 
 Result<Catalog*> Privileges::role_catalog() {
@@ -117,6 +127,7 @@ Result<Rights> Privileges::rights_of(uint64_t role) {
   }
   auto found = Rights::of(**all, *grants, role);
   if (!found) return fail(Code::refused, "this session's role does not exist any more", "log in as another");
+  if (role == unforced_) found->lift_force();
   return *std::move(found);
 }
 
@@ -148,9 +159,8 @@ Result<const Rights*> Privileges::rights() {
 bool Privileges::may_see_values(const Table& table, uint32_t column) const {
   if (role_ == everybody) return true;
   const bool is_named = column != rowid_column && column != expression_column;
-  const bool has_policies =
-      !rights_.bypasses_policies() && RowSecurity::of(*txn_.present_schema(), table.name).applies(rights_.owns(table.id));
-  return !has_policies && rights_.may(Right::select, table.id, is_named ? column : all_columns);
+  return !rights_.has_policies(*txn_.present_schema(), table) &&
+         rights_.may(Right::select, table.id, is_named ? column : all_columns);
 }
 
 /// In a transaction it does not read the rights again, which could discard the plan of the statement that asks.
@@ -183,8 +193,8 @@ Result<std::shared_ptr<const Schema>> Privileges::with_dropped_tables(const std:
   return catalog_.with_dropped(schema, as_of.at, [&](uint64_t table) { return rights_.everything() || rights_.owns(table); });
 }
 
-SqlResult<void> Privileges::check(const ParsedStatement& s) {
-  return authorizer().permits(s, work_.schema(), *roles_, grants_, rights_);
+SqlResult<void> Privileges::check(const ParsedStatement& s, const ViewPaths* paths) {
+  return authorizer().permits(s, work_.schema(), *roles_, grants_, rights_, paths);
 }
 
 SqlResult<void> Privileges::check_superuser(std::string_view what) {
@@ -197,7 +207,7 @@ Result<void> Privileges::check_watched() {
   if (watched_.sql.empty()) return {};
   if (const auto known = rights(); !known) return std::unexpected(known.error());
   if (std::exchange(watched_.checked_at, version_) == version_) return {};
-  const auto may = check(parse_statement(watched_.sql));
+  const auto may = check(parse_statement(watched_.sql), watched_.paths);
   return may || (watched_.has_policies && lacks_policies(may.error())) ? Result<void>{} : std::unexpected(may.error().error);
 }
 
@@ -273,7 +283,8 @@ Authorizer& Privileges::authorizer() {
 std::vector<std::string> Privileges::temporary_definitions() const {
   std::vector<std::string> texts;
   if (!work_.temporary().used()) return texts;
-  const auto query = Query::prepare(work_.db(), "SELECT sql, type FROM temp.sqlite_schema WHERE sql NOT NULL ORDER BY rowid");
+  const auto query = Query::prepare(
+      work_.db(), "SELECT sql, type FROM temp.sqlite_schema WHERE sql NOT NULL AND name <> 'sqlite_sequence' ORDER BY rowid");
   while (query && query->step() == SQLITE_ROW) {
     texts.push_back(query->text(0));
     if (query->text(1) != "index") texts.back().insert(std::string_view{"CREATE "}.size(), "TEMP ");

@@ -26,6 +26,7 @@ class Privileges {
     std::string_view sql = {};  // empty: none
     uint64_t checked_at = 0;    // the version of the rights
     bool has_policies = false;
+    const ViewPaths* paths = nullptr;  // valid as long as `sql`
   };
 
   /// Starts with the role of the session's options.
@@ -40,6 +41,8 @@ class Privileges {
   /// Runs the statements that carry out a definition. Owners then also have the rights that were revoked from them, on this table
   /// and on those that the transaction has created. as_owner() implies it for a table.
   void while_defining(uint64_t table, const std::function<void()>& body);
+  /// Runs the statements that alter a table. They see all rows of the role's own tables, in spite of FORCE ROW LEVEL SECURITY.
+  void without_force(const std::function<void()>& body);
 
   /// Returns the role's rights of this moment, whatever schema the transaction sees. If they have changed, it discards the plans.
   /// The pointer is valid for the session. refused: the role is gone.
@@ -73,7 +76,7 @@ class Privileges {
   Result<std::shared_ptr<const Schema>> with_dropped_tables(const std::shared_ptr<const Schema>& schema, const env::Past& as_of);
 
   /// Checks a query or change by known_rights(). Another error than 42501: the authorizer cannot prepare it.
-  SqlResult<void> check(const ParsedStatement& s);
+  SqlResult<void> check(const ParsedStatement& s, const ViewPaths* paths = nullptr);
   /// `what`: the subject of the error's message.
   SqlResult<void> check_superuser(std::string_view what);
   /// SE17: checks that whoever has turned foreign keys or triggers off may do so for this change. The plan keeps the verdict.
@@ -86,7 +89,7 @@ class Privileges {
 
   /// Begins to watch a statement that has passed check(). `sql` must stay valid until watched() is reset.
   void watch(std::string_view sql, bool has_policies) {
-    if (role_ != everybody) watched_ = {sql, version_, has_policies};
+    if (role_ != everybody) watched_ = {sql, version_, has_policies, work_.planner().view_paths()};
   }
   Watched& watched() { return watched_; }
   /// Fails if the role has lost a privilege that the watched statement needs.
@@ -94,6 +97,7 @@ class Privileges {
 
  private:
   void become(uint64_t role);
+  void renew_rights();
   Result<void> check_sequence(const Table& sequence, SequenceFunctions::Use use);
   std::vector<std::string> temporary_definitions() const;
 
@@ -104,6 +108,7 @@ class Privileges {
   AccessDraft draft_{catalog_, [this] { return role_catalog(); }, settings_.options.is_strict};
   uint64_t role_ = everybody;
   std::optional<uint64_t> defined_;  // of while_defining()
+  uint64_t unforced_ = everybody;    // the role of without_force()
   Rights rights_;
   uint64_t version_ = 0;  // counts the changes of roles and grants
   // What rights_ was computed from.

@@ -230,7 +230,16 @@ class RowByRow : private TriggerContext {
     TriggerBodies bodies{*this, change, change_.columns, upserts ? std::string_view{" OR ABORT"} : change_.policy};
     auto goes_on = bodies.fire(timing);
     if (!upserts) changed_ += bodies.changed_instead();
-    return goes_on;
+    if (!goes_on || !bodies.returned()) return goes_on;
+    if (change_.returning.empty()) return false;
+    for (Values row : *bodies.returned()) {
+      if (row.size() != change_.columns.size())
+        return refuse(SqlState::invalid_object_definition,
+                      fmt::format("the RETURNING list of a rule does not fit {}", change_.relation));
+      row.emplace_back();  // it has no rowid
+      if (auto computed = compute_returning(row); !computed) return std::unexpected(computed.error());
+    }
+    return false;
   }
 
   /// A trigger in SQLite's dialect may have changed the row since the source gave it. As in SQLite it counts as it is now; false: it is gone.

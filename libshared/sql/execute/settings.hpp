@@ -40,6 +40,7 @@ struct SessionSettings {
   uint64_t triggers_waived_by = everybody;   // the role that has turned triggers off
   BatchMode batches = BatchMode::automatic;  // PRAGMA batches
   bool query_only = false;
+  bool ignores_checks = false;      // PRAGMA ignore_check_constraints: only those with exceptions, of the role's own tables
   bool defer_foreign_keys = false;  // until the transaction ends
 };
 

@@ -39,6 +39,7 @@ SqlResult<Outcome> TemporaryWriter::run(const BoundPlan& bound) {
     counted = {*changed, counted.total_changes + sqlite3_total_changes64(work_.db()) - total_before,
                sqlite3_last_insert_rowid(work_.db())};
   const StatementResult result{plan.kind, plan.tag, rows.size(), defines ? 0 : *changed, counted.last_insert_rowid};
+  for (std::vector<Value>& row : rows) row.resize(plan.columns.size());  // without the result of a CHECK OPTION
   return Outcome{result, plan.columns, std::move(rows)};
 }
 

@@ -24,7 +24,7 @@ StatementKind kind_of_event(Event event) {
 
 SqlResult<bool> TriggerBodies::fire(Timing timing) {
   constexpr size_t depth_max = 100;  // each level takes some of the stack
-  bool goes_on = true;
+  bool goes_on = !is_replaced_;
   for (const TriggerSet::One& one : change_.triggers->bodies) {
     if (!one.is_for(timing, change_.event, change_.assigned) || (!goes_on && !one.body->is_rule)) continue;
     if (std::ranges::count(stack_.frame().bodies, one.trigger.id) > 0 && !allows_recursion(work_.db())) continue;
@@ -45,8 +45,21 @@ SqlResult<bool> TriggerBodies::fire(Timing timing) {
     if (stack_.frame().raise == Raise::rollback) txn_.set_lost();
     if (stack_.frame().raise != Raise::ignore) return std::unexpected(done.error());
     goes_on = false;
+    is_replaced_ |= one.body->is_rule;
   }
-  return goes_on;
+  return is_replaced_ && timing == Timing::before ? fire(Timing::after) : goes_on;
+}
+
+const TriggerBody::Step* TriggerBodies::counted_step() const {
+  const TriggerBody::Step* last = nullptr;
+  bool is_replaced = false;
+  for (const TriggerSet::One& one : change_.triggers->bodies) {
+    if (!one.body->is_rule || !one.is_for(Timing::before, change_.event, change_.assigned)) continue;
+    is_replaced |= one.body->replaces;
+    for (const TriggerBody::Step& step : one.body->steps)
+      if (step.kind == kind_of_event(change_.event)) last = &step;
+  }
+  return is_replaced ? last : nullptr;
 }
 
 SqlResult<void> TriggerBodies::run(const TriggerSet::One& one) {
@@ -56,7 +69,7 @@ SqlResult<void> TriggerBodies::run(const TriggerSet::One& one) {
   for (auto step = one.body->steps.begin(); rows && step != one.body->steps.end(); ++step) {
     rows = run(*step, one.body->is_temporary);
     if (rows && step->kind != StatementKind::select) counters_.values().changes = *rows;
-    if (rows && one.body->replaces && step->kind == kind_of_event(change_.event)) changed_instead_ = *rows;
+    if (rows && one.body->is_rule && &*step == counted_step()) changed_instead_ = *rows;
   }
   return rows ? SqlResult<void>{} : std::unexpected(rows.error());
 }
@@ -92,11 +105,13 @@ SqlResult<int64_t> TriggerBodies::run(const TriggerBody::Step& step, bool check_
   const Restore fired{work_.triggers().statement(), {}};
   if (bound.plan->temporary) {
     const auto outcome = inner_.change_temporary(bound);
+    if (outcome && step.returns) returned_ = outcome->rows;
     return outcome ? SqlResult<int64_t>{outcome->result.changes} : std::unexpected(outcome.error());
   }
   const TriggerPassScope pass{settings_};
   auto done = timing_.begin_triggers(*bound.plan);
   auto changed = done ? inner_.change_rows(bound, rows) : std::unexpected(done.error());
+  if (step.returns) returned_ = std::move(rows);
   if (changed) done = act_on_children();
   if (changed && done) done = timing_.end_triggers();
   return done ? changed : std::unexpected(done.error());

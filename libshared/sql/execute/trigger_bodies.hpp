@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
 
@@ -31,8 +32,12 @@ class TriggerBodies : private TriggerContext {
   SqlResult<bool> fire(Timing timing);
   /// The rows that a rule has changed in place of this one.
   int64_t changed_instead() const { return changed_instead_; }
+  /// What the RETURNING of that rule has given; nullopt: it has none.
+  const std::optional<OwnedRows>& returned() const { return returned_; }
 
  private:
+  /// The last step of an INSTEAD rule that is of the statement's kind; nullptr: none, or no rule replaces the whole statement.
+  const TriggerBody::Step* counted_step() const;
   SqlResult<void> run(const TriggerSet::One& one);
   /// Returns the number of rows that the step has returned or changed.
   SqlResult<int64_t> run(const TriggerBody::Step& step, bool check_privileges);
@@ -42,7 +47,9 @@ class TriggerBodies : private TriggerContext {
   const ProgramTriggers::Change& change_;
   const std::span<const Column> columns_;
   const std::string_view policy_;
+  bool is_replaced_ = false;  // an INSTEAD rule has taken the row; the ALSO rules still run
   int64_t changed_instead_ = 0;
+  std::optional<OwnedRows> returned_;
 };
 
 }  // namespace ddb::sql

@@ -3,12 +3,15 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <cstdlib>
 
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/twin_names.hpp"
+#include "sql/schema_text/alter_statement.hpp"
+#include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
@@ -220,7 +223,7 @@ struct SequenceFunctions::Calls {
   }
 };
 
-SequenceFunctions::SequenceFunctions(sqlite3* db, RowIds& ids, RandomNumbers& repeated) : ids_{ids}, repeated_{repeated} {
+SequenceFunctions::SequenceFunctions(sqlite3* db, RowIds& ids, RandomNumbers& repeated) : ids_{ids}, repeated_{repeated}, temporary_{db} {
   const auto add = [&](const char* name, int arguments, void (*function)(sqlite3_context*, int, sqlite3_value**)) {
     sqlite3_create_function_v2(db, name, arguments, SQLITE_UTF8, this, function, nullptr, nullptr, nullptr);
   };
@@ -253,16 +256,29 @@ void DrawnNumbers::rewind(bool same) {
   for (auto& [table, tape] : tapes_) tape.given = 0;
 }
 
+/// A literal has the stored name of a temporary sequence. A computed name finds one only if it finds no other.
+std::optional<FoundSequence> SequenceFunctions::find(std::string_view name) {
+  if (auto stored = find_sequence(*schema_, name)) return stored;
+  const std::string own = name.ends_with('"') ? unquote(name) : to_lower(name);
+  const Table* const table = temporary_.find(own.starts_with(temporary_prefix) ? own : std::string{temporary_prefix} + own);
+  return table == nullptr ? std::nullopt : std::optional{FoundSequence{table, Sequence::of(*table).value()}};
+}
+
+Result<void> SequenceFunctions::check(const Table& sequence, Use use) {
+  return may_ && temporary_.counter(sequence.id) == nullptr ? may_(sequence, use) : Result<void>{};
+}
+
 Result<int64_t> SequenceFunctions::next(std::string_view name) {
-  const auto found = find_sequence(*schema_, name);
+  const auto found = find(name);
   if (!found) return no_sequence(name);
   const Use use = found->sequence.owned ? Use::draw_owned : Use::draw;
-  if (const auto may = may_ ? may_(*found->table, use) : Result<void>{}; !may) return std::unexpected(may.error());
+  if (const auto may = check(*found->table, use); !may) return std::unexpected(may.error());
   const uint64_t id = found->table->id;
   const auto fresh = [&]() -> Result<int64_t> {
     const Course course = course_of(found->sequence);
-    if (course.is_ordered && std::ranges::count(in_turn_, id) == 0) ids_.begin_turn(in_turn_.emplace_back(id));
-    const auto drawn = ids_.next(id, course);
+    auto* const own = temporary_.counter(id);
+    if (own == nullptr && course.is_ordered && std::ranges::count(in_turn_, id) == 0) ids_.begin_turn(in_turn_.emplace_back(id));
+    const auto drawn = own != nullptr ? own->next(course) : ids_.next(id, course);
     if (!drawn) return std::unexpected(drawn.error());
     if (*drawn) return **drawn;
     const auto goes_on = may_outgrow_type(ids_, *found->table, drawn_.is_strict);
@@ -276,24 +292,27 @@ Result<int64_t> SequenceFunctions::next(std::string_view name) {
   return found->sequence.value(*number);
 }
 
-Result<int64_t> SequenceFunctions::current(std::string_view name) const {
-  const auto found = find_sequence(*schema_, name);
+Result<int64_t> SequenceFunctions::current(std::string_view name) {
+  const auto found = find(name);
   if (!found) return no_sequence(name);
   const auto drawn = drawn_.by_table.find(found->table->id);
   if (drawn != drawn_.by_table.end()) return found->sequence.value(drawn->second);
   return fail(SqlState::object_not_in_prerequisite_state, "currval of sequence \"" + found->table->name + "\" is not yet defined in this session");
 }
 
-Result<int64_t> SequenceFunctions::last() const {
+Result<int64_t> SequenceFunctions::last() {
+  if (const auto* const own = temporary_.counter(drawn_.last)) return current(quote_name(own->table->name));
   const auto table = schema_->tables.find(drawn_.last);
   if (table == schema_->tables.end()) return fail(SqlState::object_not_in_prerequisite_state, "lastval is not yet defined in this session");
   return Sequence::of(table->second).value_or(Sequence{}).value(drawn_.by_table.at(drawn_.last));
 }
 
 Result<std::optional<int64_t>> SequenceFunctions::given(std::string_view name) {
-  const auto found = find_sequence(*schema_, name);
+  const auto found = find(name);
   if (!found) return no_sequence(name);
-  const auto last = ids_.last(found->table->id);
+  const auto* const own = temporary_.counter(found->table->id);
+  if (own != nullptr && own->mark == 0) return std::nullopt;
+  const auto last = own != nullptr ? std::optional{static_cast<int64_t>(own->mark - 1)} : ids_.last(found->table->id);
   if (!last) return std::unexpected(last.error());
   if (!*last || (**last == 0 && course_of(found->sequence).first == 1)) return std::nullopt;  // also after RESTART
   const auto step = static_cast<int64_t>(course_of(found->sequence).step);
@@ -301,30 +320,54 @@ Result<std::optional<int64_t>> SequenceFunctions::given(std::string_view name) {
 }
 
 Result<std::optional<int64_t>> SequenceFunctions::uncalled(std::string_view name) {
-  const auto found = find_sequence(*schema_, name);
+  const auto found = find(name);
   if (!found) return no_sequence(name);
-  const auto first = ids_.uncalled(found->table->id);
+  const auto* const own = temporary_.counter(found->table->id);
+  if (own != nullptr && own->is_called) return std::nullopt;
+  const auto first = own != nullptr ? std::optional{own->mark} : ids_.uncalled(found->table->id);
   if (!first) return std::unexpected(first.error());
   if (!*first) return std::nullopt;
   return found->sequence.value(static_cast<int64_t>(**first));
 }
 
 Result<int64_t> SequenceFunctions::set(std::string_view name, int64_t value, bool called) {
-  const auto found = find_sequence(*schema_, name);
+  const auto found = find(name);
   if (!found) return no_sequence(name);
   const Sequence& sequence = found->sequence;
-  if (const auto may = may_ ? may_(*found->table, Use::set) : Result<void>{}; !may) return std::unexpected(may.error());
+  if (const auto may = check(*found->table, Use::set); !may) return std::unexpected(may.error());
   if (value < sequence.min || (value > sequence.max && !may_outgrow_type(ids_, *found->table, drawn_.is_strict).value_or(false))) {
     return fail(SqlState::numeric_value_out_of_range, "setval: value " + std::to_string(value) + " is out of bounds for sequence \"" +
                                   name_of_sequence(*schema_, *found) + "\" (" + std::to_string(sequence.min) + ".." +
                                   std::to_string(sequence.max) + ")");
   }
-  const uint64_t number = number_of(sequence, value);
-  if (auto done = ids_.restart(found->table->id, called ? number + course_of(sequence).step : number, called); !done)
-    return std::unexpected(done.error());
+  const uint64_t number = number_of(sequence, value), mark = called ? number + course_of(sequence).step : number;
+  if (auto* const own = temporary_.counter(found->table->id)) own->mark = mark, own->is_called = called;
+  else if (auto done = ids_.restart(found->table->id, mark, called); !done) return std::unexpected(done.error());
   ++drawn_.sets;
   if (called) drawn_.note(found->table->id, static_cast<int64_t>(number));
   return value;
+}
+
+Result<void> SequenceFunctions::before_change(const Schema& schema, const AlterTable& change) {
+  if (change.change != AlterTable::Change::set_default || change.name != "increment_by") return {};
+  const Schema* const installed = std::exchange(schema_, &schema);
+  auto done = respace(quote_name(change.table), std::strtoll(std::string{recorded_default(change.text)}.c_str(), nullptr, 10));
+  schema_ = installed;
+  return done;
+}
+
+Result<void> SequenceFunctions::respace(std::string_view name, int64_t increment) {
+  const auto found = find(name);
+  if (!found || found->of_key() || found->sequence.increment == increment) return {};
+  const auto first = uncalled(name), last = given(name);
+  if (!first || !last) return std::unexpected(first ? last.error() : first.error());
+  if (*first || !*last) return {};
+  const uint64_t id = found->table->id, mark = number_of(found->sequence, **last) + course_of({.increment = increment}).step;
+  if (auto* const own = temporary_.counter(id)) return own->mark = mark, Result<void>{};
+  ids_.give_back(id);
+  auto passed = ids_.observe(id, static_cast<int64_t>(std::min(mark - 1, Course{}.last)), true, 0);
+  ids_.give_back(id);
+  return passed;
 }
 
 }  // namespace ddb::sql

@@ -13,6 +13,7 @@
 
 #include "sql/numbering/random_numbers.hpp"
 #include "sql/numbering/row_ids.hpp"
+#include "sql/numbering/temporary_sequences.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/schema_text/sequence_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -20,6 +21,8 @@
 struct sqlite3;
 
 namespace ddb::sql {
+
+struct AlterTable;
 
 /// The drawn number that stands for a value: the inverse of Sequence::value().
 uint64_t number_of(const Sequence& sequence, int64_t value);
@@ -69,6 +72,8 @@ struct DrawnNumbers {
     last = table;
   }
 
+  void forget() { by_table.clear(), last = 0; }
+
   /// K13: a transaction that is repeated gets the numbers that it got before, because its client may have seen them. `fresh` gives others.
   Result<int64_t> draw(uint64_t table, const std::function<Result<int64_t>()>& fresh);
   /// A transaction begins that may be repeated, or it ends.
@@ -100,15 +105,21 @@ class SequenceFunctions {
   /// Whether whoever runs the statement may do that with a sequence: to draw from it, from one that is a table's own, or to set it.
   enum class Use : uint8_t { draw, draw_owned, set };
   void ask_before(std::function<Result<void>(const Table& sequence, Use use)> may) { may_ = std::move(may); }
+  /// Call it before a table of `schema`, or a temporary one, is altered. If that changes the INCREMENT of a sequence, its next value is at
+  /// least so far from the last one. A stored counter only rises, so others may draw meanwhile.
+  Result<void> before_change(const Schema& schema, const AlterTable& change);
   DrawnNumbers& drawn() { return drawn_; }
   /// What made a call fail, where that tells more than its message.
   std::optional<Error> take_error() { return std::exchange(error_, std::nullopt); }
 
  private:
   struct Calls;
+  std::optional<FoundSequence> find(std::string_view name);
+  Result<void> check(const Table& sequence, Use use);
   Result<int64_t> next(std::string_view name);
-  Result<int64_t> current(std::string_view name) const;
-  Result<int64_t> last() const;
+  Result<int64_t> current(std::string_view name);
+  Result<int64_t> last();
+  Result<void> respace(std::string_view name, int64_t increment);
   /// The highest that may have been given, by any session; nullopt: none ever was.
   Result<std::optional<int64_t>> given(std::string_view name);
   /// The value that a restart or setval(..., false) has set, until somebody draws it; else nullopt.
@@ -117,6 +128,7 @@ class SequenceFunctions {
 
   RowIds& ids_;
   RandomNumbers& repeated_;
+  TemporarySequences temporary_;
   const Schema* schema_ = nullptr;
   DrawnNumbers drawn_;
   std::vector<uint64_t> in_turn_;  // the ordered sequences that the statement has drawn from

@@ -5,6 +5,7 @@
 
 #include "sql/condition/index_expressions.hpp"
 #include "sql/parse/node_search.hpp"
+#include "sql/read/sort_keys.hpp"
 #include "sql/row/sqlite_values.hpp"
 
 namespace ddb::sql::optimize {
@@ -24,16 +25,29 @@ std::optional<std::string> normal_form(const Syntax& s, TokenSpan span,
   return is_plain ? std::optional{std::move(form)} : std::nullopt;
 }
 
+/// nullopt: neither the column nor a key of it has this order.
+std::optional<StoredColumn> under_collation(std::optional<StoredColumn> column, const std::string& name) {
+  const Column* const declared = column ? column->declared() : nullptr;
+  if (declared == nullptr) return std::nullopt;
+  column->language = LanguageName::parse(name) ? find_type_order(to_lower(name)) : nullptr;
+  const bool is_known = column->language != nullptr
+                            ? SortKeys{column->table()}.find(column->id, false, column->language).has_value()
+                            : collation_named(name) == declared->collation;
+  return is_known ? column : std::nullopt;
+}
+
 }  // namespace
 
 std::optional<StoredColumn> Resolver::column(const Block& block, TokenSpan expression) const {
+  const auto found = ordered_column(block, expression);
+  return found && found->language == nullptr ? found : std::nullopt;
+}
+
+std::optional<StoredColumn> Resolver::ordered_column(const Block& block, TokenSpan expression) const {
   const TokenSpan span = s_.unwrap(expression);
   if (span.empty()) return std::nullopt;
-  if (span.last > span.first + 2 && s_.is(span.last - 2, "COLLATE")) {
-    const auto inner = column(block, {span.first, span.last - 2});
-    const Column* const declared = inner ? inner->declared() : nullptr;
-    return declared != nullptr && collation_named(s_.name(span.last - 1)) == declared->collation ? inner : std::nullopt;
-  }
+  if (span.last > span.first + 2 && s_.is(span.last - 2, "COLLATE"))
+    return under_collation(column(block, {span.first, span.last - 2}), s_.name(span.last - 1));
   if (!s_.is_reference(span)) return indexed_expression(block, span);
   if (span.last > span.first + 3) return std::nullopt;
   return named(block, span.last > span.first + 1 ? s_.name(span.first) : "", s_.name(span.last - 1));
@@ -106,11 +120,8 @@ const ResultColumn* Resolver::aliased(const Block& block, TokenSpan reference) c
 
 std::optional<StoredColumn> Resolver::sorted_column(const Block& block, TokenSpan term) const {
   term = s_.unwrap(term);
-  if (term.last > term.first + 2 && s_.is(term.last - 2, "COLLATE")) {
-    const auto inner = sorted_column(block, {term.first, term.last - 2});
-    const Column* const declared = inner ? inner->declared() : nullptr;
-    return declared != nullptr && collation_named(s_.name(term.last - 1)) == declared->collation ? inner : std::nullopt;
-  }
+  if (term.last > term.first + 2 && s_.is(term.last - 2, "COLLATE"))
+    return under_collation(sorted_column(block, {term.first, term.last - 2}), s_.name(term.last - 1));
   const ResultColumn* result = aliased(block, term);
   const bool is_word = term.last == term.first + 1;
   if (is_word && s_.tokens[term.first].kind == TokenKind::integer) {

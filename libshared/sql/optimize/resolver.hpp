@@ -9,9 +9,10 @@
 namespace ddb::sql::optimize {
 
 struct StoredColumn {
-  const Source* source = nullptr;  // a table, in the block itself or in a subquery that it reads
-  uint32_t id = 0;                 // of the column, or an expression_id()
-  bool optional = false;           // an outer join on the way may put NULL in its place
+  const Source* source = nullptr;              // a table, in the block itself or in a subquery that it reads
+  uint32_t id = 0;                             // of the column, or an expression_id()
+  bool optional = false;                       // an outer join on the way may put NULL in its place
+  const codec::TextOrder* language = nullptr;  // its COLLATE names this order, which a key has; nullptr: the column's own
 
   const Table& table() const { return *source->table; }
   /// nullptr: it is an expression, or the rowid.
@@ -27,6 +28,8 @@ class Resolver {
 
   /// Among the block's own sources, under the column's own collation.
   std::optional<StoredColumn> column(const Block& block, TokenSpan expression) const;
+  /// The same, or under the order of a language that one of its keys has.
+  std::optional<StoredColumn> ordered_column(const Block& block, TokenSpan expression) const;
   /// The same of a term of ORDER BY or GROUP BY, which may name a result column.
   std::optional<StoredColumn> sorted_column(const Block& block, TokenSpan term) const;
   /// The only table whose columns the expression uses; nullptr: there is no such one.

@@ -99,7 +99,7 @@ class ExpressionNamer {
 
 bool yields_text(const Syntax& s, TokenSpan expression) {
   const TokenSpan span = s.unwrap(expression);
-  return s.is_call_of(span, {"lower", "upper", "trim", "pg_lower", "pg_upper"}) ||
+  return s.is_call_of(span, {"lower", "upper", "trim", "pg_lower", "pg_upper", "pg_case"}) ||
          (s.is_call_of(span, {"CAST"}) && s.is(span.last - 3, "AS") && s.is(span.last - 2, "TEXT"));
 }
 

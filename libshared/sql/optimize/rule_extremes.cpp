@@ -23,7 +23,7 @@ bool add_extremes(Rewrite& rewrite, const SyntaxNode& node, std::vector<TokenSpa
 std::optional<std::string> read_of_extreme(Rewrite& rewrite, const Block& block, TokenSpan call) {
   const Syntax& s = rewrite.s;
   const TokenSpan argument = s.unwrap({call.first + 2, call.last - 1});
-  const auto column = rewrite.resolver.column(block, argument);
+  const auto column = rewrite.resolver.ordered_column(block, argument);
   if (!column || column->optional) return std::nullopt;
   if (!leads_key(column->table(), column->id, rewrite.estimator.of(block).of(column->source).fixed)) return std::nullopt;
   const char* const ascending = may_be_null(column->table(), column->id) ? " NULLS LAST" : "";

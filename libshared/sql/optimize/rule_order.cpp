@@ -22,7 +22,8 @@ struct KeyedTerm {
 /// The leading terms of a limited block's order that have sort keys, all in one table. None if no index begins with the first.
 std::vector<KeyedTerm> keyed_terms(Rewrite& rewrite, const Block& block) {
   const auto first = block.order.empty() ? std::nullopt : rewrite.resolver.sorted_column(block, block.order.front().expression);
-  if (!first || first->optional || !rewrite.estimator.limit_of(block) || rewrite.resolver.aggregates(block)) return {};
+  if (!first || first->optional || rewrite.resolver.aggregates(block)) return {};
+  if (first->language == nullptr && !rewrite.estimator.limit_of(block)) return {};  // SQLite itself never passes a language on
   const Table& table = first->table();
   if (!leads_key(table, first->id, rewrite.estimator.of(block).of(first->source).fixed)) return {};
   // A cursor computes all expressions of a row at once, and that of a partial index may fail for rows outside it.
@@ -33,7 +34,7 @@ std::vector<KeyedTerm> keyed_terms(Rewrite& rewrite, const Block& block) {
   for (const SortTerm& term : block.order) {
     const auto column = rewrite.resolver.sorted_column(block, term.expression);
     if (!column || column->source != first->source || (may_fail && is_expression_id(column->id))) break;
-    const auto key = keys.find(column->id, term.nulls_high && may_be_null(table, column->id));
+    const auto key = keys.find(column->id, term.nulls_high && may_be_null(table, column->id), column->language);
     if (!key) break;
     terms.push_back({&term, *column, *key});
   }
@@ -47,6 +48,7 @@ bool gives_order(const KeyPath& path, const std::vector<KeyedTerm>& terms, const
   for (const auto& [term, column, key] : terms) {
     if (fixed.contains(column.id)) continue;
     if (part == path.parts.end() || part->column != column.id || (reverse && key.nulls_high)) return false;
+    if (part->order().of_type != column.language) return false;
     const bool down = term->descending != (part++)->descending;
     if (reverse.value_or(down) != down) return false;
     reverse = down;
@@ -104,7 +106,7 @@ void bound_partial_order(Rewrite& rewrite, const Block& block) {
 void name_sort_keys(Rewrite& rewrite, const Block& block) {
   const auto is_passed = [&](const SortTerm& term) {
     const auto column = rewrite.resolver.sorted_column(block, term.expression);
-    return !column || (!term.nulls_high && !is_expression_id(column->id));
+    return !column || (!term.nulls_high && !is_expression_id(column->id) && column->language == nullptr);
   };
   if (std::ranges::all_of(block.order, is_passed)) return;
   const auto terms = keyed_terms(rewrite, block);

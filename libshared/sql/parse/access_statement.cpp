@@ -111,8 +111,10 @@ class AccessParser : TokenCursor {
 
   // Roles.
 
-  request::DefineRole alter_role() {
+  AccessRequest alter_role() {
     request::DefineRole out{.name = role()};
+    if (const bool adds = phrase("ADD", "USER"); adds || phrase("DROP", "USER"))
+      return request::GrantRoles{.gives = adds, .groups = {out.name}, .members = roles()};
     if (word("SET") || word("RESET") || word("IN"))
       throw access_error(SqlState::feature_not_supported, "settings of roles are not supported: clients set them");
     if (!phrase("RENAME", "TO")) return role_options(std::move(out));
@@ -126,7 +128,9 @@ class AccessParser : TokenCursor {
       else if (phrase("VALID", "UNTIL")) out.valid_until = expiry();
       else if (phrase("CONNECTION", "LIMIT")) out.connections_max = connection_limit();
       else if (phrase("IN", "ROLE") || phrase("IN", "GROUP")) std::ranges::move(roles(), std::back_inserter(out.groups));
-      else if (word("ROLE") || word("ADMIN")) throw access_error(SqlState::feature_not_supported, upper() + " is not supported");
+      else if (accept("ROLE") || accept("USER")) out.members = roles();
+      else if (accept("ADMIN")) out.admins = roles();
+      else if (accept("SYSID")) value();
       else if (!accept("REPLICATION") && !accept("NOREPLICATION")) out.flags.push_back(flag());
     }
     return out;
@@ -201,7 +205,7 @@ class AccessParser : TokenCursor {
     do add_right(out);
     while (accept_symbol(","));
     require(accept("ON"));
-    if (out.on == On::future_objects) out.future = future_kind(out.gives);
+    if (out.on == On::future_objects) out.future = future_kind();
     else targets(out);
     require(accept(out.gives ? "TO" : "FROM"));
     out.grantees = roles();
@@ -212,7 +216,7 @@ class AccessParser : TokenCursor {
   }
 
   void add_right(request::GrantRights& out) {
-    if (accept("MAINTAIN")) return;  // dumps of PostgreSQL 17 name it; it gives no right here
+    if (accept("MAINTAIN") || accept("RULE")) return;  // other versions of PostgreSQL have them; they give no right here
     const bool all = phrase("ALL", "PRIVILEGES") || accept("ALL");
     const Rightset said = all ? column_rights : static_cast<Rightset>(right());
     if (!accept_symbol("(")) {
@@ -234,26 +238,29 @@ class AccessParser : TokenCursor {
     throw access_error(SqlState::syntax_error, fmt::format("unrecognized privilege type \"{}\"", upper()));
   }
 
-  DefaultsOn future_kind(bool is_grant) {
+  DefaultsOn future_kind() {
     if (accept("ROUTINES")) return DefaultsOn::functions;
     for (const DefaultsOn kind : {DefaultsOn::tables, DefaultsOn::sequences, DefaultsOn::functions, DefaultsOn::schemas})
       if (accept(to_string(kind))) return kind;
     require(accept("TYPES"));
-    if (is_grant) return DefaultsOn::unrecorded;
-    throw access_error(SqlState::feature_not_supported, "rights on types are not supported: everybody may use them");
+    return DefaultsOn::unrecorded;
   }
 
   void targets(request::GrantRights& out) {
-    if (word("TYPE") || word("DOMAIN") || word("LANGUAGE"))
-      throw access_error(SqlState::feature_not_supported, "rights on a " + name() + " are not supported: everybody may use it");
-    if (phrase("ALL", "TABLES")) out.on = On::all_tables;
+    if (s_.is_any(at_, {"FOREIGN", "LARGE", "TABLESPACE", "PARAMETER"}) && s_.is_name(at_ + 1) &&
+        !s_.is_any(at_ + 1, {"TO", "FROM"}))
+      throw access_error(SqlState::feature_not_supported,
+                         "rights on foreign data, large objects, tablespaces and parameters are not supported");
+    const bool is_noun = !word(1, "TO") && !word(1, "FROM") && s_.is_name(at_ + 1);  // and not the name of a table
+    if (is_noun && (accept("TYPE") || accept("DOMAIN") || accept("LANGUAGE"))) out.on = On::types;
+    else if (phrase("ALL", "TABLES")) out.on = On::all_tables;
     else if (phrase("ALL", "SEQUENCES")) out.on = On::all_sequences;
     else if (accept("DATABASE")) out.on = On::databases;
     else if (accept("SCHEMA")) out.on = On::schemas;
     else if (accept("FUNCTION") || accept("PROCEDURE") || accept("ROUTINE")) out.on = On::routines;
     else if (!accept("TABLE")) accept("SEQUENCE");
     if (out.on == On::all_tables || out.on == On::all_sequences) require(phrase("IN", "SCHEMA"));
-    if (out.on == On::relations || out.on == On::routines) out.objects = list(&AccessParser::object);
+    if (out.on <= On::routines) out.objects = list(&AccessParser::object);
     else out.objects = list(out.on == On::databases ? &AccessParser::database : &AccessParser::schema);
   }
 
@@ -289,7 +296,7 @@ class AccessParser : TokenCursor {
     request::OwnedBy out{roles()};
     require(!reassigns || accept("TO"));
     if (reassigns) out.heir = role();
-    else cascades();
+    else out.cascades = cascades();
     return out;
   }
 

@@ -42,6 +42,8 @@ struct DefineRole {
   std::optional<int64_t> valid_until{};
   std::optional<int64_t> connections_max{};
   Names groups{};
+  Names members{};
+  Names admins{};
   size_t options = 0;  // how many it has
 };
 
@@ -57,7 +59,8 @@ struct GrantRoles {
   Names members{};
 };
 
-enum class On : uint8_t { relations, routines, schemas, databases, all_tables, all_sequences, future_objects };
+/// `types` also stands for domains and languages: everybody may use them.
+enum class On : uint8_t { types, relations, routines, schemas, databases, all_tables, all_sequences, future_objects };
 
 /// GRANT or REVOKE, also within ALTER DEFAULT PRIVILEGES.
 struct GrantRights {
@@ -89,6 +92,7 @@ struct AlterObject {
 struct OwnedBy {
   Names roles{};
   std::optional<std::string> heir{};
+  bool cascades = false;
 };
 
 struct LimitSize {

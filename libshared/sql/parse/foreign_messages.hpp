@@ -18,6 +18,8 @@ namespace ddb::sql {
 constexpr std::string_view placeholder_mark = "$needs: ";
 /// A stage has these around the expression of each CHECK.
 constexpr std::string_view check_guard = "CASE WHEN \"$live\"() = 1 THEN ", check_guard_end = " END";
+/// Takes the id of a table. Returns 1 if the session may add rows that violate its CHECKs with exceptions, as a dump or a rebuild does.
+constexpr std::string_view check_waiver_function = "\"$waives\"";
 
 /// The error for SQLite's extended result code and message, without internal names. `raised` is the last error of a callback: it is
 /// the result if the message is its own.

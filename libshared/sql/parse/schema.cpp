@@ -22,6 +22,7 @@ auto find_named(const Map& objects, std::string_view name) -> const typename Map
 ObjectMap Schema::* map_for(ObjectKind kind) {
   if (is_type_kind(kind)) return &Schema::types;
   if (kind == ObjectKind::routine) return &Schema::routines;
+  if (kind == ObjectKind::collation) return &Schema::collations;
   if (kind == ObjectKind::schema) return &Schema::namespaces;
   return kind == ObjectKind::extension ? &Schema::extensions : &Schema::views;
 }

@@ -58,6 +58,7 @@ enum class ObjectKind : uint8_t {
   trigger = 16,
   rule = 17,
   policy = 18,  // or another note on row-level security
+  collation = 19,
 };
 constexpr bool is_type_kind(ObjectKind kind) { return kind >= ObjectKind::enumeration && kind <= ObjectKind::domain; }
 
@@ -135,6 +136,8 @@ struct KeyColumn {
   std::string type_order{};       // the name of Collation::of_type (type_orders.hpp); empty for the others
 
   codec::KeyOrder order() const { return {collation, descending, collation == Collation::of_type ? find_type_order(type_order) : nullptr}; }
+  /// The collation by which it tells equal values. A language's order may sort them, and only the same bytes be equal.
+  Collation equality() const { return collation == Collation::of_type && has_byte_equality(type_order) ? Collation::binary : collation; }
   bool operator==(const KeyColumn&) const = default;
   static constexpr auto fields() {
     return FieldList<&KeyColumn::column, &KeyColumn::collation, &KeyColumn::descending, &KeyColumn::expression, &KeyColumn::type_order>{};
@@ -184,6 +187,7 @@ struct Index {
   Tokens tokens = Tokens::none;   // other than none: a row has an entry for each of its tokens
   SqliteVersion oldest_sqlite = 0;
   ObjectIdentity identity{};
+  std::string collation_version{};  // that has computed its entries (row/collation_versions.hpp); empty: they depend on none
   Decoded<IndexDescriptor> decoded{};
 
   bool has_expressions() const;   // in its columns or in WHERE
@@ -193,7 +197,7 @@ struct Index {
   static constexpr auto fields() {
     return FieldList<&Index::id, &Index::name, &Index::sql, &Index::unique, &Index::origin, &Index::state, &Index::columns,
                      &Index::where, &Index::readable, &Index::moved, &Index::knows_generated, &Index::tokens, &Index::oldest_sqlite,
-                     &Index::identity>{};
+                     &Index::identity, &Index::collation_version>{};
   }
 };
 
@@ -312,6 +316,7 @@ struct Table {
   SqliteVersion oldest_sqlite = 0;    // of `sql`; each index has its own
   std::optional<TableGroup> group{};
   ObjectIdentity identity{};
+  std::string collation_version{};    // as that of an index, for the keys and expressions in `sql`
   Decoded<TableDescriptor> decoded{};
 
   bool has_rowid() const { return clustering != Clustering::without_rowid; }
@@ -340,7 +345,7 @@ struct Table {
                      &Table::clustering, &Table::primary_key, &Table::rowid_alias, &Table::primary_key_index,
                      &Table::primary_key_index_name, &Table::autoincrement, &Table::strict, &Table::indexes, &Table::stage_sql,
                      &Table::since, &Table::rows, &Table::second, &Table::second_state, &Table::hidden, &Table::unwritten,
-                     &Table::readable, &Table::text, &Table::oldest_sqlite, &Table::group, &Table::identity>{};
+                     &Table::readable, &Table::text, &Table::oldest_sqlite, &Table::group, &Table::identity, &Table::collation_version>{};
   }
 };
 
@@ -535,6 +540,7 @@ struct Schema {
   ObjectMap routines{};
   ObjectMap namespaces{};  // the schemas beside public
   ObjectMap extensions{};
+  ObjectMap collations{};  // also the locale of the database
   std::vector<OpenMigration> open{};  // at most one; none in what a session sees
   std::shared_ptr<const Access> access{};  // who may do what; nullptr: nobody was granted anything
   bool migrated = false;            // not stored: it is that after an open migration
@@ -579,7 +585,7 @@ struct Schema {
 };
 
 /// The parts of Schema::objects().
-constexpr ObjectMap Schema::* object_maps[]{&Schema::views, &Schema::types, &Schema::routines, &Schema::namespaces, &Schema::extensions};
+constexpr ObjectMap Schema::* object_maps[]{&Schema::views, &Schema::types, &Schema::routines, &Schema::namespaces, &Schema::extensions, &Schema::collations};
 
 /// It does not change any more.
 std::shared_ptr<const Schema> sealed(Schema schema);

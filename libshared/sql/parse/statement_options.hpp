@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 
 #include "env/kv.hpp"
 #include "sql/parse/function_traits.hpp"
@@ -19,6 +20,8 @@ enum class NextPart : uint8_t {
 /// The parts of a TRUNCATE: its BEFORE triggers, the deletion, and its AFTER triggers.
 enum class TruncatePhase : uint8_t { all, before, rows, after };
 
+struct ViewPaths;
+
 struct StatementOptions {
   /// In a transaction, a query locks the rows that it reads, as for FOR UPDATE or a weaker form (K5). Under snapshot isolation, all that
   /// the transaction reads from then on must still hold at its commit.
@@ -31,6 +34,11 @@ struct StatementOptions {
   TruncatePhase truncate_phase = TruncatePhase::all;
   /// What the caller's binder has found. The session adds what the SQL itself tells, with its policies (effects.hpp).
   StatementEffects effects = {};
+  /// The id of the partition that the client has named in place of the changed table, for statement triggers; zero: none.
+  uint64_t partition = 0;
+  /// The views through which the caller's binder has reached tables (../schema_text/view_path.hpp). They lend their owners' rights, so
+  /// no client may choose them.
+  std::shared_ptr<const ViewPaths> view_paths = {};
 };
 
 }  // namespace ddb::sql

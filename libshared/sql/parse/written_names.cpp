@@ -37,7 +37,8 @@ WrittenType WrittenType::of(std::string_view declared) {
     inside = text == "(" || (inside && text != ")");
     if (inside && token.kind == TokenKind::integer) {
       int32_t number = 0;
-      if (std::from_chars(text.begin(), text.end(), number).ec == std::errc{}) out.numbers.push_back(number);
+      if (std::from_chars(text.begin(), text.end(), number).ec == std::errc{})
+        out.numbers.push_back(!out.numbers.empty() && declared[token.offset - 1] == '-' ? -number : number);
     } else if (token.kind == TokenKind::string) {
       out.literal = unquote(text);
     } else if (!inside && (token.kind == TokenKind::word || token.kind == TokenKind::quoted)) {

@@ -242,7 +242,7 @@ bool plain_piece(const Table& table, const ReadPlan& plan, sqlite3_value** argum
   if (plan.lower || plan.upper) return false;
   for (size_t part = 0; part < plan.equal.size(); ++part) {
     const KeyColumn& column = plan.path.parts[part];
-    if (plan.equal[part].op != Op::eq || column.collation != Collation::binary) return false;
+    if (plan.equal[part].op != Op::eq || column.equality() != Collation::binary) return false;
     const ValueView value = view_of(arguments[plan.equal[part].argument]);
     const Affinity affinity = affinity_of(table, column);
     const bool is_plain = std::holds_alternative<int64_t>(value) ? affinity >= Affinity::numeric

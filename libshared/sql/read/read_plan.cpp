@@ -121,7 +121,7 @@ class PathPlanner {
     const auto& constraint = info_->aConstraint[i];
     return constraint.usable != 0 && constraint.op < SQLITE_INDEX_CONSTRAINT_LIMIT && column_id(table_, constraint.iColumn) == id;
   }
-  /// BI4: a path serves a comparison under its own collation alone.
+  /// BI4: a path serves a bound under its own collation alone.
   bool collates(int i, const KeyColumn& part) const {
     return same_name(sqlite3_vtab_collation(info_, i), collation_name(part));
   }
@@ -144,7 +144,8 @@ class PathPlanner {
         plan_.equal.push_back({Op::is_null, use(i)});
         return true;
       }
-      if ((op != SQLITE_INDEX_CONSTRAINT_EQ && op != SQLITE_INDEX_CONSTRAINT_IS) || !collates(i, part)) continue;
+      if (op != SQLITE_INDEX_CONSTRAINT_EQ && op != SQLITE_INDEX_CONSTRAINT_IS) continue;
+      if (!finds_equal(part, sqlite3_vtab_collation(info_, i))) continue;
       if (sqlite3_vtab_in(info_, i, -1) != 0) {
         list = i;
         continue;
@@ -178,9 +179,15 @@ class PathPlanner {
     if (!bound) bound = KeyTerm{op, use(constraint)};
   }
 
-  bool fixed_column(uint32_t id) const {
+  codec::KeyOrder order_of(const Wanted& term, bool descending) const {
+    return term.key != nullptr ? codec::KeyOrder{term.key->order.collation, descending, term.key->order.of_type}
+                               : codec::KeyOrder{declared_collation(table_, term.column), descending};
+  }
+  bool sorts_as(const KeyColumn& part, const Wanted& term) const { return part.order() == order_of(term, part.descending); }
+
+  bool is_fixed(const Wanted& term) const {
     for (size_t i = 0; i < plan_.equal.size(); ++i)
-      if (parts()[i].column == id && plan_.fixed(i) && parts()[i].collation == declared_collation(table_, id)) return true;
+      if (parts()[i].column == term.column && plan_.fixed(i) && sorts_as(parts()[i], term)) return true;
     return false;
   }
 
@@ -221,11 +228,11 @@ class PathPlanner {
     const Wanted* apart = nullptr;
     for (const Wanted& term : wanted_) {
       const uint32_t id = term.column;
-      if (fixed_column(id) && bound_ < 0) continue;
+      if (is_fixed(term) && bound_ < 0) continue;
       while (plan_.fixed(part)) ++part;
       if (part == parts().size() && tells_one_row() && bound_ < 0) break;
       if (part == parts().size() || parts()[part].column != id) return;
-      if (parts()[part].collation != declared_collation(table_, id)) return;
+      if (!sorts_as(parts()[part], term)) return;
       const bool down = term.descending != parts()[part].descending;
       if (reverse.value_or(down) != down) return;
       if (term.key != nullptr && term.key->nulls_high && mixes_nulls(part)) {
@@ -244,7 +251,7 @@ class PathPlanner {
   bool reads_twice() const { return plan_.key_order && plan_.key_order->nulls_apart; }
 
   void keep_order() {
-    for (const Wanted& term : wanted_) plan_.order.push_back({term.column, {declared_collation(table_, term.column), term.descending}});
+    for (const Wanted& term : wanted_) plan_.order.push_back({term.column, order_of(term, term.descending)});
   }
 
   /// The whole path orders rows totally: BI4, NULLs are not unique.

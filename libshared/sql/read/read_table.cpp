@@ -15,6 +15,7 @@
 #include "sql/read/read_cursor.hpp"
 #include "sql/read/schema_table.hpp"
 #include "sql/read/volatile_constraints.hpp"
+#include "sql/row/collation_versions.hpp"
 #include "sql/row/program_collations.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
@@ -35,6 +36,7 @@ struct VirtualTable : sqlite3_vtab {
   ReadContext* context;
   std::unique_ptr<ReadTable> table;
   SortKeys sort_keys;
+  bool only_scans = other_collation_version(*table->table) != nullptr;  // SV5
 };
 
 struct TableCursor : ReadCursor {
@@ -132,6 +134,8 @@ int read_filter(sqlite3_vtab_cursor* cursor, int number, const char* label, int 
   ReadTable& table = *table_of(cursor->pVtab)->table;
   const ReadPlan& plan = *table.plans[static_cast<size_t>(number)];
   const std::span arguments{values, static_cast<size_t>(count)};
+  if (table_of(cursor->pVtab)->only_scans && !(plan.whole() && plan.order.empty() && !plan.narrowing))
+    return report(cursor->pVtab, can_compute_keys(*table.table).error());
   auto& ordered = self(cursor)->ordered;
   ordered.reset();
   auto done = plan.key_order ? ordered.emplace(*self(cursor), table, plan).start(arguments) : self(cursor)->filter(plan, arguments);

@@ -11,11 +11,14 @@ namespace ddb::sql {
 Bytes SortKey::of(const codec::ValueView& value) const {
   if (nulls_high && codec::is_null(value)) return "\xfe";  // above the first byte of every ascending key part
   Bytes key;
-  codec::append_key_part(key, value, {.collation = collation});
+  codec::append_key_part(key, value, order);
   return key;
 }
 
-std::string SortKey::name() const { return quote_name(hidden_name((nulls_high ? "$high" : "$low") + std::to_string(position))); }
+std::string SortKey::name() const {
+  const std::string suffix = language == 0 ? "" : "_" + std::to_string(language);
+  return quote_name(hidden_name((nulls_high ? "$high" : "$low") + std::to_string(position) + suffix));
+}
 
 SortKeys::SortKeys(const Table& table) {
   const size_t first_expression = table.columns.size() + 2;
@@ -23,18 +26,22 @@ SortKeys::SortKeys(const Table& table) {
   for (const KeyPath& path : key_paths(table)) {
     for (const KeyColumn& part : path.parts) {
       const Column* const column = table.column(part.column);
-      if ((column == nullptr && !is_expression_id(part.column)) || find(part.column, false)) continue;
-      if (first_ + keys_.size() + 2 > columns_max) return;
+      if (column == nullptr && !is_expression_id(part.column)) continue;
       const size_t position = column != nullptr ? table.position(part.column) : first_expression + expression_id(0) - part.column;
-      for (const bool high : {false, true})
-        keys_.push_back({part.column, position, column != nullptr ? column->collation : Collation::binary, high});
+      const auto add = [&](codec::KeyOrder order, size_t language) {
+        if (find(part.column, false, order.of_type) || first_ + keys_.size() + 2 > columns_max) return;
+        for (const bool high : {false, true}) keys_.push_back({part.column, position, order, high, language});
+      };
+      add({column != nullptr ? column->collation : Collation::binary}, 0);
+      if (LanguageName::parse(part.type_order)) add({part.collation, false, part.order().of_type}, keys_.size());
     }
   }
 }
 
-std::optional<SortKey> SortKeys::find(uint32_t column, bool nulls_high) const {
-  const auto found =
-      std::ranges::find_if(keys_, [&](const SortKey& key) { return key.column == column && key.nulls_high == nulls_high; });
+std::optional<SortKey> SortKeys::find(uint32_t column, bool nulls_high, const codec::TextOrder* language) const {
+  const auto found = std::ranges::find_if(keys_, [&](const SortKey& key) {
+    return key.column == column && key.nulls_high == nulls_high && key.order.of_type == language;
+  });
   return found == keys_.end() ? std::nullopt : std::optional{*found};
 }
 

@@ -2,6 +2,7 @@
 //
 // SQLite tells xBestIndex of no ORDER BY that has an expression, or NULLs at the other end. So each column and expression of a key
 // has two sort keys: BLOBs that are never NULL, and sort as its values do, with NULL lowest in one and highest in the other.
+// It has two more for each order of a language that a key gives it.
 // They are right whoever sorts or compares them, and a read along an index delivers their order (ordered_read.hpp).
 #pragma once
 
@@ -14,10 +15,11 @@
 namespace ddb::sql {
 
 struct SortKey {
-  uint32_t column = 0;  // id of the column or expression
-  size_t position = 0;  // of that among the read table's columns
-  Collation collation = Collation::binary;
+  uint32_t column = 0;      // id of the column or expression
+  size_t position = 0;      // of that among the read table's columns
+  codec::KeyOrder order{};  // ascending
   bool nulls_high = false;
+  size_t language = 0;  // numbers the orders of languages that the table has; zero: it is the column's own order
 
   Bytes of(const codec::ValueView& value) const;
   /// Quoted.
@@ -36,7 +38,8 @@ class SortKeys {
   const SortKey* at(int number) const {
     return number >= static_cast<int>(first_) ? &keys_[static_cast<size_t>(number) - first_] : nullptr;
   }
-  std::optional<SortKey> find(uint32_t column, bool nulls_high) const;
+  /// `language`: nullptr for the column's own order.
+  std::optional<SortKey> find(uint32_t column, bool nulls_high, const codec::TextOrder* language = nullptr) const;
 
  private:
   size_t first_ = 0;

@@ -115,7 +115,7 @@ bool Grouping::is_determined(const optimize::Source& source) const {
     if (column == nullptr || may_be_null(*source.table, part.column)) return false;
     const Compiled value = scope_.value_of({&source, column->name});
     const Computed* const key = value ? find_key(*value) : nullptr;
-    return key != nullptr && key->value.collation() == part.collation;
+    return key != nullptr && key->value.collation() == part.equality();
   };
   return source.table != nullptr && std::ranges::all_of(source.table->declared_key(), is_key);
 }

@@ -40,7 +40,7 @@ bool is_inner_lookup(const Planning& planning, const Join& join, const Operator&
   if (loops == nullptr || loops->first <= planning.loops.at(outer.table->id).last || !joins_only_tables(planning)) return false;
   return std::ranges::all_of(scan->table->key_columns(), [&](const KeyColumn& part) {
     return std::ranges::any_of(join.keys, [&](const Join::Key& key) {
-      return key.collation == part.collation && is_stored_column(join.builds_left ? key.left : key.right, *scan, part.column);
+      return key.collation == part.equality() && is_stored_column(join.builds_left ? key.left : key.right, *scan, part.column);
     });
   });
 }

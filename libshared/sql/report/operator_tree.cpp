@@ -46,9 +46,10 @@ KeyBounds key_bounds_of(const Scan& scan, const Cardinality& cardinality) {
     const Scalar* equal = nullptr;
     for (const Scalar& condition : scan.conditions) {
       const auto restriction = Restriction::of(condition);
-      if (!restriction || !is_column(*restriction->subject) || restriction->collation != part.collation) continue;
+      if (!restriction || !is_column(*restriction->subject) || restriction->collation != part.equality()) continue;
       if (cardinality.origin(restriction->subject->column).column != part.column) continue;
       if (restriction->op == batch::Op::equal) equal = restriction->values.data();
+      if (restriction->collation != part.collation) continue;
       if (restriction->is_lower_bound()) bounds.lower = restriction->values.front();
       if (restriction->is_upper_bound()) bounds.upper = restriction->values.front();
     }

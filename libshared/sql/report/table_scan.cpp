@@ -7,6 +7,7 @@
 #include "sql/read/route.hpp"
 #include "sql/read/row_selection.hpp"
 #include "sql/report/scalar_runtime.hpp"
+#include "sql/row/collation_versions.hpp"
 #include "sql/row/reader.hpp"
 #include "sql/row/rows.hpp"
 
@@ -138,7 +139,7 @@ env::KeySpan TableScan::span() {
 
 /// nullopt: there is no constant, or the keys of this column do not sort as they compare with it.
 std::optional<Value> TableScan::key_value(const std::optional<Scalar>& constant, const KeyColumn& part) {
-  if (!constant || !part.type_order.empty()) return std::nullopt;
+  if (!constant || other_collation_version(*scan_.table) != nullptr) return std::nullopt;
   auto value = scalars_.value_of(*constant);
   return value && sorts_as_key(*value, part.collation) ? std::optional{*std::move(value)} : std::nullopt;
 }

@@ -10,6 +10,7 @@
 #include "codec/row.hpp"
 #include "env/limits.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/row/collation_versions.hpp"
 #include "sql/row/dual_write.hpp"
 #include "sql/row/row_expressions.hpp"
 #include "sql/row/sqlite_values.hpp"
@@ -184,6 +185,7 @@ RowWriter& RowWriter::operator=(RowWriter&&) noexcept = default;
 RowWriter::~RowWriter() = default;
 
 Result<RowWriter> RowWriter::open(const Table& table, const Numbering& number) {
+  if (auto can = can_compute_keys(table); !can) return std::unexpected(can.error());
   std::vector<std::string> expressions;
   for (const auto& index : table.indexes) {
     if (!index.has_entries()) continue;

@@ -3,15 +3,28 @@
 #include <utility>
 
 #include "env/yield.hpp"
+#include "sql/parse/rewriter.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
+
+/// Stored rows come here too, and stages have checked the new ones.
+static std::string without_violated_checks(const Table& table) {
+  if (!has_check_exceptions(table)) return table.sql;
+  const ParsedStatement s = parse_statement(table.sql);
+  Edits edits{table.sql};
+  for (const TableDescriptor::Check& check : descriptor_of(table).checks)
+    if (check.has_exceptions) edits.replace(s.tokens[check.condition.first].offset, s.tokens[check.condition.last].offset, "1");
+  return edits.apply();
+}
 
 Result<std::unique_ptr<RealTable>> RealTable::open(const Table& table, Checks checks) {
   if (auto can = can_evaluate(table); !can) return std::unexpected(can.error());
   std::unique_ptr<RealTable> real{new RealTable{table}};
   const char* const setting = checks == Checks::on ? "" : "; PRAGMA ignore_check_constraints = ON";
-  if (auto created = real->db_.run(runnable_sql(table, table.sql) + setting); !created) return std::unexpected(created.error());
+  if (auto created = real->db_.run(runnable_sql(table, without_violated_checks(table)) + setting); !created)
+    return std::unexpected(created.error());
   std::string names;
   std::string marks;
   std::string all;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <clocale>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "sql/parse/long_call.hpp"
@@ -40,8 +41,12 @@ class Text {
     return found != (step.op == Op::set && program_.sets[step.value].others);
   }
 
-  bool holds(Op op, size_t at) const {
-    switch (op) {
+  /// Takes the places where the next of the program's lookarounds holds.
+  void add_lookaround(std::vector<bool> places) { lookarounds_.push_back(std::move(places)); }
+
+  bool holds(const Step& step, size_t at) const {
+    switch (const Op op = step.op) {
+      case Op::lookaround: return lookarounds_[step.value][at];
       case Op::text_start: return at == 0;
       case Op::text_end: return at == text_.size();
       case Op::line_start: return at == 0 || text_[at - 1] == '\n';
@@ -74,6 +79,7 @@ class Text {
 
   const Program& program_;
   std::string_view text_;
+  std::vector<std::vector<bool>> lookarounds_;
 };
 
 /// All ways through some steps. Each knows where in the text it began; of two that meet, the one before the other stays.
@@ -126,7 +132,7 @@ class Ways {
 
   void go_on(size_t i, const Step& step, size_t at) {
     if (step.op >= Op::fork) open_.push_back(i + static_cast<size_t>(step.offset));
-    if (step.op == Op::fork || (step.op != Op::jump && text_.holds(step.op, at))) open_.push_back(i + 1);
+    if (step.op == Op::fork || (step.op != Op::jump && text_.holds(step, at))) open_.push_back(i + 1);
   }
 
   const Program& program_;
@@ -139,11 +145,30 @@ class Ways {
 
 class Matcher {
  public:
-  Matcher(const Program& program, std::string_view text) : program_{program}, text_{text}, asked_{program, text} {}
+  Matcher(const Program& program, std::string_view text) : program_{program}, text_{text}, asked_{program, text} {
+    for (const Lookaround& one : program.lookarounds) asked_.add_lookaround(places_of(one));
+  }
 
-  /// `any`: it does not matter which.
+  /// As RegExp::find().
+  std::vector<Span> find(size_t from) const {
+    const Part& whole = program_.whole;
+    std::vector<Span> groups(program_.groups + 1);
+    while (from <= text_.size()) {
+      const Span found = groups.front() = search(from, false);
+      if (found.end == nowhere) break;
+      if (!whole.refers) return divide(whole, found, groups), std::move(groups);
+      for (const size_t end : ends(whole, {found.begin, text_.size()}))
+        if (verify(whole, {found.begin, end}, groups)) return groups.front().end = end, groups;
+      from = next_place(found.begin);
+    }
+    return {};
+  }
+  /// The place of the next character; from the end of the text, one beyond it.
+  size_t next_place(size_t at) const { return at == text_.size() ? at + 1 : (take(text_, at), at); }
+
+  /// What the steps match. `any`: it does not matter which.
   Span search(size_t from, bool any) const {
-    const bool anchored = !program_.steps.empty() && program_.steps.front().op == Op::text_start;
+    const bool anchored = program_.whole.steps.end > 0 && program_.steps.front().op == Op::text_start;
     const bool shortest = program_.whole.wants == Part::Wants::shortest;
     Ways ways{program_, asked_, program_.whole.steps};
     Span best;
@@ -160,7 +185,8 @@ class Matcher {
     }
   }
 
-  /// Fills in the groups of a part that matches all of `span`.
+ private:
+  /// Fills in the groups of a part without references that matches all of `span`.
   void divide(const Part& part, Span span, std::vector<Span>& groups) const {
     if (!part.captures) return;
     if (part.kind == Part::Kind::repetition) return divide_repeated(part, span, groups);
@@ -170,23 +196,116 @@ class Matcher {
         const bool last = &inner == &part.parts.back();
         const size_t end = last ? span.end : middle(inner, {inner.steps.end, part.steps.end}, span);
         divide(inner, {std::exchange(span.begin, end), end}, groups);
-      } else if (longest(inner, span) == span.end) {
+      } else if (longest(inner.steps, span) == span.end) {
         return divide(inner, span, groups);
       }
     }
   }
 
- private:
-  /// The end of what the part matches from the beginning of `span` on, within it.
-  size_t longest(const Part& part, Span span) const {
-    Ways ways{program_, asked_, part.steps};
-    size_t end = nowhere;
-    ways.begin(span.begin);
-    for (size_t at = span.begin; !ways.empty(); ways.take(take(text_, at))) {
-      if (ways.settle(at) != nowhere) end = at;
-      if (at >= span.end) break;
+  /// One pass over the text, in which a way begins at every place.
+  std::vector<bool> places_of(const Lookaround& look) const {
+    std::vector<bool> out(text_.size() + 1);
+    Ways ways{program_, asked_, look.part.steps};
+    for (size_t at = look.ahead ? text_.size() : 0;;) {
+      ways.begin(at);
+      out[at] = (ways.settle(at) != nowhere) != look.negated;
+      if (at == (look.ahead ? 0 : text_.size())) return out;
+      while (look.ahead && --at > 0 && (text_[at] & 0xc0) == 0x80) continue;
+      size_t next = at;
+      ways.take(take(text_, look.ahead ? next : at));
     }
+  }
+
+  /// Tells each end of what the steps match from the beginning of `span` on, within it, as long as `tell` returns true.
+  void each_end(Steps steps, Span span, const auto& tell) const {
+    Ways ways{program_, asked_, steps};
+    ways.begin(span.begin);
+    for (size_t at = span.begin; !ways.empty() && at <= span.end; ways.take(take(text_, at)))
+      if ((ways.settle(at) != nowhere && !tell(at)) || at == span.end) return;
+  }
+  size_t longest(Steps steps, Span span) const {
+    size_t end = nowhere;
+    each_end(steps, span, [&](size_t at) { return end = at, true; });
     return end;
+  }
+  /// In the order of the part's wish.
+  std::vector<size_t> ends(const Part& part, Span span) const {
+    std::vector<size_t> out;
+    each_end(part.steps, span, [&](size_t at) { return out.push_back(at), true; });
+    if (part.wants != Part::Wants::shortest) std::ranges::reverse(out);
+    return out;
+  }
+  /// The one that follows `tried` in ends(), or the first if that is nowhere.
+  size_t next_end(const Part& part, Span span, size_t tried) const {
+    if (part.wants != Part::Wants::shortest)
+      return tried == span.begin ? nowhere : longest(part.steps, {span.begin, std::min(span.end, tried - 1)});
+    size_t end = nowhere;
+    each_end(part.steps, span, [&](size_t at) { return (tried != nowhere && at <= tried) || (end = at, false); });
+    return end;
+  }
+
+  /// As divide(), of any part whose steps match. False: its references do not. As in PostgreSQL, a part keeps the first division that works.
+  bool verify(const Part& part, Span span, std::vector<Span>& groups) const {
+    if (!part.refers) return divide(part, span, groups), true;
+    if (part.kind == Part::Kind::reference) return repeats(part, groups[part.group], span);
+    if (part.kind == Part::Kind::repetition) return verify_rounds(part, span, groups);
+    const auto fits = [&](const Part& one) { return longest(one.steps, span) == span.end && verify(one, span, groups); };
+    if (part.kind == Part::Kind::choice) return std::ranges::any_of(part.parts, fits);
+    if (!verify_from(part, 0, span, groups)) return false;
+    if (part.group > 0) groups[part.group] = span;
+    return true;
+  }
+  bool verify_from(const Part& sequence, size_t first, Span span, std::vector<Span>& groups) const {
+    const Part& left = sequence.parts[first];
+    if (first + 1 == sequence.parts.size()) return verify(left, span, groups);
+    for (const size_t end : ends(left, span)) {
+      if (longest({left.steps.end, sequence.steps.end}, {end, span.end}) != span.end) continue;
+      if (verify(left, {span.begin, end}, groups) && verify_from(sequence, first + 1, {end, span.end}, groups)) return true;
+      forget(left, groups);
+    }
+    return false;
+  }
+  /// Each round takes what its operand wishes. One is empty only if the text has too few characters for the least number of rounds.
+  bool verify_rounds(const Part& part, Span span, std::vector<Span>& groups) const {
+    const Part& operand = part.parts.front();
+    const bool may_skip = part.least == 0 && span.begin == span.end;
+    if (may_skip && operand.wants == Part::Wants::shortest) return true;
+    const auto least = static_cast<size_t>(part.least), most = static_cast<size_t>(part.most);
+    std::set<std::pair<size_t, size_t>> reached;  // a place, and as much of the number of rounds as matters
+    for (std::vector<size_t> cuts{span.begin, nowhere}; cuts.size() > 1;) {
+      const size_t rounds = cuts.size() - 1, begin = cuts[rounds - 1];
+      const size_t end = cuts.back() = next_end(operand, {begin, span.end}, cuts.back());
+      if (end == nowhere) {
+        cuts.pop_back();
+        continue;
+      }
+      size_t covered = end;
+      for (size_t i = rounds; i < least && covered < span.end; ++i) covered = next_place(covered);
+      if (end == span.end ? rounds < least : rounds == most || (end == begin && covered < span.end)) continue;
+      forget(operand, groups);
+      if (!verify(operand, {begin, end}, groups)) continue;
+      if (end == span.end) return true;
+      if (reached.emplace(end, part.most == Part::unbounded ? std::min(rounds, least) : rounds).second) cuts.push_back(nowhere);
+    }
+    return forget(operand, groups), may_skip;
+  }
+  static void forget(const Part& part, std::vector<Span>& groups) {
+    if (part.kind == Part::Kind::group && part.group > 0) groups[part.group] = {};
+    for (const Part& inner : part.parts)
+      if (inner.captures) forget(inner, groups);
+  }
+  /// True if `span` has the text of `model` as often as the reference asks.
+  bool repeats(const Part& reference, Span model, Span span) const {
+    if (model.begin == model.end) return model.end != nowhere && span.begin == span.end;
+    spend(span.end - span.begin);
+    int count = 0;
+    for (; span.begin < span.end; ++count) {
+      for (size_t at = model.begin; at < model.end;) {
+        const Step wanted{Op::character, take(text_, at)};
+        if (span.begin == span.end || !asked_.takes(wanted, take(text_, span.begin))) return false;
+      }
+    }
+    return count >= reference.least && (reference.most == Part::unbounded || count <= reference.most);
   }
 
   /// Where `left` ends, from `least` on and as it wishes, so that `right` matches the rest of `span`.
@@ -206,11 +325,13 @@ class Matcher {
   /// The last round counts. Looking at the rest of the text for each would take quadratic time, and is seldom needed.
   void divide_repeated(const Part& part, Span span, std::vector<Span>& groups) const {
     const Part& operand = part.parts.front();
+    if (part.most > 1) return void(verify_rounds(part, span, groups));
     const bool lazy = operand.wants == Part::Wants::shortest;
-    if (span.begin == span.end && (lazy || longest(operand, span) == nowhere)) return;
+    if (span.begin == span.end && (lazy || longest(operand.steps, span) == nowhere)) return;
     size_t last = span.begin;
     for (bool careful = lazy; part.most != 1 && last < span.end;) {
-      const size_t end = careful ? middle(operand, part.steps, {last, span.end}, last + 1) : longest(operand, {last, span.end});
+      const size_t end =
+          careful ? middle(operand, part.steps, {last, span.end}, last + 1) : longest(operand.steps, {last, span.end});
       if (end == span.end || (careful && end == nowhere)) break;
       if (end != nowhere && end > last) last = end;
       else last = span.begin, careful = true;
@@ -232,7 +353,7 @@ std::bitset<256> first_bytes_of(const Program& program) {
   for (std::vector<size_t> open{0}; !open.empty();) {
     const size_t i = open.back();
     open.pop_back();
-    if (i == program.steps.size()) return out.set();
+    if (i == program.whole.steps.end) return out.set();
     if (seen[i]) continue;
     seen[i] = true;
     const Step& step = program.steps[i];
@@ -265,9 +386,10 @@ wctype_t class_named(const char* name) { return wctype_l(name, letters()); }
 bool RegExp::Options::set(char flag) {
   if (flag == 'c' || flag == 'i') fold = flag == 'i';
   if (flag == 'q') literal = true;
+  if (flag == 't' || flag == 'x') expanded = flag == 'x';
   if (std::string_view{"mnpsw"}.contains(flag))
     within_lines = flag != 's' && flag != 'w', line_anchors = flag != 's' && flag != 'p';
-  return std::string_view{"cimnpqstw"}.contains(flag);
+  return std::string_view{"cimnpqstwx"}.contains(flag);
 }
 
 Result<RegExp> RegExp::compile(std::string_view pattern, Options options) {
@@ -279,16 +401,20 @@ Result<RegExp> RegExp::compile(std::string_view pattern, Options options) {
   return out;
 }
 
-bool RegExp::matches(std::string_view text) const { return regexps::Matcher{*program_, text}.search(0, true).end != Span{}.end; }
+bool RegExp::matches(std::string_view text) const {
+  return program_->whole.refers ? !find(text).empty() : regexps::Matcher{*program_, text}.search(0, true).end != Span{}.end;
+}
 
 std::vector<RegExp::Span> RegExp::find(std::string_view text, size_t from) const {
+  return regexps::Matcher{*program_, text}.find(from);
+}
+
+void RegExp::find_each(std::string_view text, size_t from, const std::function<bool(const std::vector<Span>&)>& take) const {
   const regexps::Matcher matcher{*program_, text};
-  const Span match = from > text.size() ? Span{} : matcher.search(from, false);
-  if (match.end == Span{}.end) return {};
-  std::vector<Span> out(program_->groups + 1);
-  out.front() = match;
-  matcher.divide(program_->whole, match, out);
-  return out;
+  for (auto match = matcher.find(from); !match.empty() && take(match);) {
+    const auto [begin, end] = match.front();
+    match = matcher.find(begin == end ? matcher.next_place(end) : end);
+  }
 }
 
 }  // namespace ddb::sql

@@ -1,9 +1,13 @@
-// Regular expressions, as the REGEXP of sqlite3's shell has them or as PostgreSQL does. There is nothing that would need to go back, neither
-// back references nor lookahead, so that a match takes time by the length of the text times that of the pattern.
+// Regular expressions, as the REGEXP of sqlite3's shell has them or as PostgreSQL does. A match takes time by the length of the text times
+// that of the pattern, also with lookahead and lookbehind. Only back references make it try one way after another; it can be cancelled.
+//
+// PCRE2 cannot stand in. For (a|ab)(c?) in "abc" it finds the first match, "a", where PostgreSQL has the longest, and its matcher for longest
+// matches has neither groups nor back references.
 #pragma once
 
 #include <cstddef>
 #include <expected>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -27,8 +31,9 @@ class RegExp {
     bool within_lines = false;  // . and [^a] take no newline
     bool line_anchors = false;  // ^ and $ hold at newlines, too
     bool literal = false;       // no character has a meaning
+    bool expanded = false;      // white space and # comments do not count
 
-    /// Sets them by one of PostgreSQL's flags. False: it is none of c i m n p q s t w.
+    /// Sets them by one of PostgreSQL's flags. False: it is none of c i m n p q s t w x.
     bool set(char flag);
   };
   /// In bytes; both npos: the parentheses took no part in the match.
@@ -45,6 +50,8 @@ class RegExp {
   /// The first match from byte `from` on, and then what each pair of parentheses holds, by PostgreSQL's rules (its documentation, 9.7.3.5).
   /// Empty: there is none.
   std::vector<Span> find(std::string_view text, size_t from = 0) const;
+  /// The same of one match after another, as long as `take` returns true.
+  void find_each(std::string_view text, size_t from, const std::function<bool(const std::vector<Span>&)>& take) const;
 
  private:
   std::shared_ptr<const regexps::Program> program_;

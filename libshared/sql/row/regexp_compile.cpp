@@ -1,6 +1,7 @@
 // From a pattern to its parts, and from these to steps (Thompson's construction).
 #include <algorithm>
 #include <charconv>
+#include <map>
 #include <optional>
 
 #include "sql/parse/lexer.hpp"
@@ -12,6 +13,7 @@ namespace {
 
 constexpr size_t steps_max = 50'000;  // {m,n} copies
 constexpr int depth_max = 200;        // of parentheses and quantifiers
+constexpr size_t segments_max = 500;  // of a pattern with back references, whose matcher recurses for each
 constexpr const char* too_large = "the regular expression is too large";
 
 using Kind = Part::Kind;
@@ -24,7 +26,9 @@ class PatternReader {
   /// Empty: it went well.
   std::optional<Error> run() {
     if (options_.postgres) embedded_options();
+    for (size_t i = 1; i < pattern_.size(); ++i) may_refer_ = may_refer_ || (pattern_[i - 1] == '\\' && is_digit(pattern_[i]));
     into_.whole = choice(0);
+    if (into_.whole.refers && segments_ > segments_max) fail(too_large);
     if (at_ < pattern_.size()) fail(options_.postgres ? "parentheses () not balanced" : "unrecognized character");
     return std::move(error_);
   }
@@ -47,9 +51,23 @@ class PatternReader {
     into_.sets.push_back(std::move(set));
     return step(Op::set, static_cast<char32_t>(into_.sets.size() - 1));
   }
+  static bool differ(const Part& a, const Part& b) {
+    return a.wants != b.wants && a.wants != Wants::anything && b.wants != Wants::anything;
+  }
+  void skip_comments() {
+    const auto skip_behind = [&](char end) { at_ = std::min(pattern_.find(end, at_), pattern_.size() - 1) + 1; };
+    while (options_.postgres && !options_.literal && !done()) {
+      if (accept("(?#")) skip_behind(')');
+      else if (options_.expanded && accept("#")) skip_behind('\n');
+      else if (options_.expanded && std::string_view{" \t\n\v\f\r"}.contains(peek())) ++at_;
+      else return;
+    }
+  }
   /// The first part with a wish decides.
   static void add(Part& whole, Part part) {
     whole.captures = whole.captures || part.captures;
+    whole.refers = whole.refers || part.refers;
+    whole.mixed = whole.mixed || part.mixed || differ(whole, part);
     if (whole.wants == Wants::anything) whole.wants = part.wants;
     whole.parts.push_back(std::move(part));
   }
@@ -57,10 +75,13 @@ class PatternReader {
   /// (?i) and ***=
   void embedded_options() {
     while (!options_.literal && !done()) {
+      accept("***:");
       options_.literal = accept("***=");
       if (options_.literal || peek() != '(' || peek(1) != '?' || peek(2) < 'a' || peek(2) > 'z') return;
       for (at_ += 2; !accept(")"); ++at_)
-        if (!options_.set(peek())) return fail("this embedded option is not supported", SqlState::feature_not_supported);
+        if (peek() == 'b' || peek() == 'e')
+          return fail("the embedded options b and e are not supported", SqlState::feature_not_supported);
+        else if (!options_.set(peek())) return fail("invalid embedded option");
     }
   }
 
@@ -74,19 +95,25 @@ class PatternReader {
     return out;
   }
 
+  /// Neighbours without groups that want the same get their share of a match together, as one segment.
   Part sequence(int depth) {
-    Part out{.kind = Kind::sequence};
-    while (!done() && (options_.literal || (peek() != '|' && peek() != ')'))) {
-      if (out.parts.size() > steps_max) fail(too_large);
+    Part out{.kind = Kind::sequence}, plain = out;
+    const auto end_segment = [&] {
+      if (!plain.parts.empty()) add(out, std::exchange(plain, {.kind = Kind::sequence}));
+    };
+    while (skip_comments(), !done() && (options_.literal || (peek() != '|' && peek() != ')'))) {
+      if (++atoms_ > 2 * steps_max) fail(too_large);
       if (at_quantifier()) fail(without_operand());
       Part part = options_.literal ? step(Op::character, next()) : one(depth);
-      for (int count = depth; !done() && at_quantifier(); ++count) {  // SQLite's takes several for one operand
+      for (int count = depth; skip_comments(), !done() && at_quantifier(); ++count) {  // SQLite's takes several for one operand
         if (count > depth_max) fail(too_large);
         part = quantified(std::move(part));
       }
-      add(out, std::move(part));
+      const bool alone = part.captures || part.mixed || differ(plain, part);
+      if (alone) end_segment(), ++segments_;
+      add(alone ? out : plain, std::move(part));
     }
-    return out;
+    return end_segment(), out;
   }
 
   /// A character, a group or a place.
@@ -103,13 +130,32 @@ class PatternReader {
   }
 
   Part group(int depth) {
-    const bool counts = options_.postgres && !accept("?:");
-    if (counts && peek() == '?' && std::string_view{"=!<"}.contains(peek(1)))
-      fail("lookahead and lookbehind are not supported", SqlState::feature_not_supported);
+    for (const std::string_view mark : {"?=", "?!", "?<=", "?<!"})
+      if (options_.postgres && accept(mark)) return lookaround(depth, mark.size() == 2, mark.back() == '!');
+    const bool counts = options_.postgres && !accept("?:") && looking_ == 0;
     Part out{.kind = Kind::group, .group = counts ? ++into_.groups : 0, .captures = counts};
-    add(out, choice(depth + 1));
+    add(out, enclosed(depth));
+    if (counts && may_refer_) closed_.emplace(out.group, repeatable(out));
+    return out;
+  }
+  Part enclosed(int depth) {
+    Part out = choice(depth + 1);
     if (!accept(")")) fail(options_.postgres ? "parentheses () not balanced" : "unmatched '('");
     return out;
+  }
+  Part lookaround(int depth, bool ahead, bool negated) {
+    ++looking_;
+    Part part = enclosed(depth);
+    --looking_;
+    if (ahead) reverse(part);
+    if (at_quantifier()) fail(without_operand());
+    if (into_.lookarounds.size() == segments_max) fail(too_large);
+    into_.lookarounds.push_back({std::move(part), ahead, negated});
+    return step(Op::lookaround, static_cast<char32_t>(into_.lookarounds.size() - 1));
+  }
+  static void reverse(Part& part) {
+    std::ranges::reverse(part.parts);
+    for (Part& inner : part.parts) reverse(inner);
   }
 
   // Quantifiers.
@@ -127,13 +173,15 @@ class PatternReader {
   }
   int number() {
     int value = 0;
-    for (; is_digit(peek()); ++at_) value = std::min(value * 10 + (peek() - '0'), 100'000);
+    for (; skip_comments(), is_digit(peek()); ++at_) value = std::min(value * 10 + (peek() - '0'), 100'000);
     return value;
   }
   /// Behind the brace. False: it is {m}, which has no wish of its own.
   bool bounds(Part& out) {
     out.least = out.most = number();
-    const bool range = accept(","), open = range && !is_digit(peek());
+    const bool range = accept(",");
+    skip_comments();
+    const bool open = range && !is_digit(peek());
     if (range) out.most = number();
     if (!accept("}")) fail(options_.postgres ? "braces {} not balanced" : "unmatched '{'");
     if (!options_.postgres && out.least == 0 && out.most == 0) fail("both m and n are zero in '{m,n}'");
@@ -147,8 +195,12 @@ class PatternReader {
     const bool wishes = c != '{' || bounds(out);
     const bool lazy = options_.postgres && accept("?");
     out.wants = !wishes ? operand.wants : lazy ? Wants::shortest : Wants::longest;
-    if (out.most == 0) operand.captures = false;
-    if (!operand.captures || out.least == 0) {
+    if (out.most == 0) return {.kind = Kind::sequence};
+    if (operand.kind == Kind::reference && operand.least == 1 && operand.most == 1) {
+      operand.least = out.least, operand.most = out.most, operand.wants = out.wants;
+      return operand;
+    }
+    if (!operand.captures || operand.refers || out.least == 0) {
       add(out, std::move(operand));
       return out;
     }
@@ -192,13 +244,44 @@ class PatternReader {
     static constexpr std::pair<char, Op> places[] = {{'y', Op::boundary}, {'Y', Op::no_boundary}, {'m', Op::word_start},
                                                      {'M', Op::word_end}, {'A', Op::text_start},  {'Z', Op::text_end}};
     if (Set set; class_escape(set)) return of_set(std::move(set));
+    if (const size_t number = reference_number(); number > 0) return reference(number);
     if (!options_.postgres && accept("b")) return step(Op::boundary);
     for (const auto& [letter, op] : places)
       if (options_.postgres && accept({&letter, 1})) return step(op);
     return step(Op::character, character_escape());
   }
 
+  /// Takes the number of a back reference. Zero: none follows. Several digits are octal, unless there are so many groups.
+  size_t reference_number() {
+    const std::string_view rest = pattern_.substr(at_);
+    size_t value = 0;
+    const auto digits = static_cast<size_t>(std::from_chars(rest.begin(), rest.end(), value).ptr - rest.begin());
+    if (!options_.postgres || peek() == '0' || value == 0 || (digits > 1 && value > into_.groups)) return 0;
+    return at_ += digits, value;
+  }
+  Part reference(size_t number) {
+    const auto found = closed_.find(number);
+    if (found == closed_.end() || looking_ > 0) return fail("invalid backreference number"), Part{};
+    return {.kind = Kind::reference, .parts = {repeatable(found->second)}, .group = number, .captures = true, .refers = true};
+  }
+  /// A copy that matches the part's texts in any place, and maybe others.
+  Part repeatable(const Part& part, int depth = 0) {
+    if (++copied_ > steps_max || depth > depth_max)
+      return {.kind = Kind::repetition, .parts = {step(Op::any)}, .least = 0, .most = Part::unbounded};
+    if (part.kind == Kind::step && part.step.op > Op::set) return {.kind = Kind::sequence};
+    Part out{.kind = part.kind, .step = part.step, .least = part.least, .most = part.most};
+    for (const Part& inner : part.parts) out.parts.push_back(repeatable(inner, depth + 1));
+    return out;
+  }
+
   char32_t character_escape() {
+    if (reference_number() > 0) return fail("invalid escape \\ sequence"), 0;
+    if (options_.postgres && peek(1) != '\0' && accept("c")) return take(pattern_, at_) & 037;
+    const auto is_octal = [&] { return peek() >= '0' && peek() <= '7'; };
+    if (char32_t code = 0; options_.postgres && is_octal()) {
+      for (int i = 0; i < 3 && is_octal() && code < 040; ++i) code = code * 8 + static_cast<char32_t>(pattern_[at_++] - '0');
+      return code;
+    }
     const std::string_view names = options_.postgres ? "afnrtvbBe" : "afnrtv", values = "\a\f\n\r\t\v\b\\\x1b";
     const char c = peek();
     if (c == 'u' || c == 'x' || (c == 'U' && options_.postgres)) {
@@ -212,9 +295,7 @@ class PatternReader {
     if (const size_t name = names.find(c); name != std::string_view::npos) return ++at_, static_cast<char32_t>(values[name]);
     const bool word = is_digit(c) || (lower(c) >= 'a' && lower(c) <= 'z');
     if (!done() && (options_.postgres ? !word : std::string_view{"\\()*.+?[$^{|}]"}.contains(c))) return take(pattern_, at_);
-    if (options_.postgres && is_digit(c))
-      fail("back references and octal escapes are not supported", SqlState::feature_not_supported);
-    else fail(options_.postgres ? "invalid escape \\ sequence" : "unknown \\ escape");
+    fail(options_.postgres ? "invalid escape \\ sequence" : "unknown \\ escape");
     return 0;
   }
 
@@ -276,6 +357,11 @@ class PatternReader {
   Program& into_;
   RegExp::Options& options_;
   size_t copied_ = 0;  // parts
+  size_t atoms_ = 0;
+  size_t segments_ = 0;
+  int looking_ = 0;                // open lookarounds
+  bool may_refer_ = false;         // only then is closed_ kept
+  std::map<size_t, Part> closed_;  // groups, as repeatable() copies them
   std::optional<Error> error_;
 };
 
@@ -289,7 +375,7 @@ class StepWriter {
     const size_t first = steps_.size();
     if (part.kind == Kind::step) steps_.push_back(part.step);
     else if (part.kind == Kind::choice) choice(part.parts);
-    else if (part.kind == Kind::repetition) repetition(part);
+    else if (part.kind == Kind::repetition || part.kind == Kind::reference) repetition(part);
     else
       for (Part& inner : part.parts) write(inner);
     part.steps = {first, steps_.size()};
@@ -334,6 +420,7 @@ Result<Program> compile(std::string_view pattern, RegExp::Options options) {
   if (auto error = PatternReader{pattern, out}.run()) return std::unexpected(*std::move(error));
   StepWriter writer{out.steps};
   writer.write(out.whole);
+  for (Lookaround& one : out.lookarounds) writer.write(one.part);
   if (writer.is_full()) return fail(SqlState::invalid_regular_expression, too_large);
   return out;
 }

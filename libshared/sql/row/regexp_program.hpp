@@ -40,12 +40,13 @@ enum class Op : uint8_t {
   word_end,
   boundary,
   no_boundary,
+  lookaround,
   fork,  // goes on both with the next step and at the offset
   jump,
 };
 struct Step {
   Op op = Op::any;
-  char32_t value = 0;  // of character; of set: its number
+  char32_t value = 0;  // of character; of set and lookaround: its number
   int offset = 0;
 };
 /// They have matched when `end` is reached, and lead nowhere else.
@@ -56,7 +57,8 @@ struct Steps {
 
 /// A part of the pattern.
 struct Part {
-  enum class Kind : uint8_t { step, sequence, choice, repetition, group };
+  /// A reference has the steps of a repetition of its group, so they match more than it does.
+  enum class Kind : uint8_t { step, sequence, choice, repetition, group, reference };
   enum class Wants : uint8_t { anything, longest, shortest };
   static constexpr int unbounded = -1;
 
@@ -67,8 +69,17 @@ struct Part {
   int most = 1;
   size_t group = 0;  // from 1
   Wants wants = Wants::anything;
-  bool captures = false;  // a group within it counts
+  bool mixed = false;     // parts within it want different things
+  bool captures = false;  // a group or a reference within it counts
+  bool refers = false;    // a reference does
   Steps steps = {};       // of its last copy
+};
+
+/// (?=x), (?!x), (?<=x) or (?<!x). The steps of a lookahead read the text backwards.
+struct Lookaround {
+  Part part;
+  bool ahead = false;
+  bool negated = false;
 };
 
 struct Program {
@@ -77,7 +88,8 @@ struct Program {
   size_t groups = 0;
   std::vector<Step> steps = {};
   std::vector<Set> sets = {};
-  std::bitset<256> first_bytes = {};  // with which a match may begin
+  std::vector<Lookaround> lookarounds = {};  // inner ones first
+  std::bitset<256> first_bytes = {};         // with which a match may begin
 };
 
 Result<Program> compile(std::string_view pattern, RegExp::Options options);

@@ -35,6 +35,10 @@ std::string_view collation_name(Collation collation);
 inline std::string_view collation_name(const KeyColumn& part) {
   return part.type_order.empty() ? collation_name(part.collation) : part.type_order;
 }
+/// Whether the part of a key finds exactly the values that are equal under this collation.
+inline bool finds_equal(const KeyColumn& part, std::string_view collation) {
+  return same_name(collation, collation_name(part)) || (part.equality() == Collation::binary && same_name(collation, "BINARY"));
+}
 /// ` COLLATE "name"`; empty for an empty name.
 std::string collate_clause(std::string_view name);
 /// The same for the collation of a key's part.

@@ -41,7 +41,7 @@ std::string altered_column(const ParsedStatement& s, const TableDescriptor::Colu
   const auto add = [&](const std::string& clause) { edits.insert(s.tokens[column.type.last - 1].end(), " " + clause); };
   switch (wanted.change) {
     case Change::type:
-      replace_type(s, wanted.name, wanted.text, edits);
+      replace_type(s, wanted.name, wanted.text, false, edits);
       if (numbered) take_away(not_null);
       break;
     case Change::set_default: take_away(value), add("DEFAULT " + wanted.text); break;
@@ -205,13 +205,13 @@ void replace_key_order(const ParsedStatement& create, const TableDescriptor& tab
 
 }  // namespace
 
-void replace_type(const ParsedStatement& create, std::string_view column, const std::string& wanted, Edits& edits) {
+void replace_type(const ParsedStatement& create, std::string_view column, const std::string& wanted, bool copies_rows, Edits& edits) {
   const ParsedStatement words = parse_statement(wanted);
   const size_t count = words.tokens.size();
   const bool orders_keys = count > 2 && words.is(count - 2, "COLLATE") && find_type_order(words.name(count - 1)) != nullptr;
   const std::string type{orders_keys ? words.cut({0, count - 2}) : wanted};
   const TableDescriptor table = TableDescriptor::decode(create, element_list(create));
-  replace_key_order(create, table, column, orders_keys ? words.name(count - 1) : "", edits);
+  if (copies_rows) replace_key_order(create, table, column, orders_keys ? words.name(count - 1) : "", edits);
   const auto [first, last] = table.column(column).type;
   if (const std::string_view domain = find_domain_clause(create, column); !domain.empty()) {
     const auto begin = static_cast<size_t>(domain.data() - create.text.data());
@@ -320,7 +320,10 @@ std::string unfit_rows(const AlterTable& added) {
   if (added.change == Change::add_foreign_key && !decode_foreign_key(added.text).valid) return {};
   const std::string rows = "SELECT 1 FROM main." + quote_name(added.table) + " WHERE ";
   if (added.change == Change::set_not_null) return rows + quote_name(added.name) + " IS NULL LIMIT 1";
-  if (added.change == Change::add_check) return rows + "NOT " + added.text + " LIMIT 1";
+  if (added.change == Change::add_check) {
+    const auto checks = TableDescriptor::decode("(CHECK " + added.text + ")").checks;
+    return !checks.empty() && checks.front().has_exceptions ? "" : rows + "NOT " + added.text + " LIMIT 1";
+  }
   if (added.change == Change::add_unique) {
     std::string filled;
     const ParsedStatement columns = parse_statement(added.text);

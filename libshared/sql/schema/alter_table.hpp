@@ -49,7 +49,8 @@ std::vector<NamedConstraint> named_constraints(const Table& table, const std::ve
 
 /// The column is of this type, which may have a COLLATE behind it. COLLATE decimal goes: it was of the former type, and no text sorts by it.
 /// A last COLLATE with the order of a type (../parse/type_orders.hpp) is for the column's keys, which lose an earlier one.
-void replace_type(const ParsedStatement& create, std::string_view column, const std::string& type, Edits& edits);
+void replace_type(const ParsedStatement& create, std::string_view column, const std::string& type, bool copies_rows,
+                  Edits& edits);
 /// UNIQUE or PRIMARY KEY as CREATE TABLE says it, of a column or the table, by its name or that which PostgreSQL gives it, t_a_b_key or
 /// t_pkey; empty: there is none.
 TokenSpan key_constraint(const Table& table, std::string_view name);

@@ -38,10 +38,10 @@ std::vector<const std::vector<KeyColumn>*> parent_keys(const Table& table, const
 std::vector<std::string> type_orders_of(const Table& parent, const std::vector<size_t>& columns) {
   std::vector<std::string> orders;
   for (const auto* const key : parent_keys(parent, columns, IndexState::public_)) {
-    if (std::ranges::count(*key, Collation::of_type, &KeyColumn::collation) == 0) continue;
+    if (std::ranges::count(*key, Collation::of_type, &KeyColumn::equality) == 0) continue;
     for (const size_t column : columns) {
       const auto part = std::ranges::find(*key, parent.columns[column].id, &KeyColumn::column);
-      orders.push_back(part != key->end() ? part->type_order : "");
+      orders.push_back(part != key->end() && part->equality() == Collation::of_type ? part->type_order : "");
     }
     break;
   }
@@ -62,6 +62,8 @@ ForeignKey resolved_key(const Schema& schema, const Table& child, const TableDes
                  .text = declared.tokens,
                  .full = declared.full,
                  .condition = declared.condition};
+  for (const size_t place : declared.set_on_delete)
+    if (place < key.child_columns.size()) key.set_on_delete.push_back(key.child_columns[place]);
   if (key.parent == nullptr) return key;
   if (declared.parent_columns.empty()) {
     for (const auto& column : key.parent->primary_key) key.parent_columns.push_back(key.parent->position(column.column));
@@ -91,9 +93,10 @@ std::unexpected<Error> key_mismatch(const ForeignKey& key) {
 
 std::string and_condition(const ForeignKey& key) { return key.condition.empty() ? "" : " AND " + key.condition; }
 
-std::string set_list(const ForeignKey& key, KeyAction action) {
+std::string set_list(const ForeignKey& key, bool deleted) {
+  const KeyAction action = deleted ? key.on_delete : key.on_update;
   std::string out;
-  for (const size_t column : key.child_columns) {
+  for (const size_t column : deleted && !key.set_on_delete.empty() ? key.set_on_delete : key.child_columns) {
     const Column& c = key.child->columns[column];
     const bool fallback = action == KeyAction::set_default && !c.default_sql.empty();
     out += (out.empty() ? "" : ", ") + quote_name(c.name) + " = " + (fallback ? runnable_default(*key.child, c) : "NULL");
@@ -175,20 +178,25 @@ std::string begun(const ForeignKey& key) {
   return "(" + out + ")";
 }
 
+std::string placed_name(const Table& table) { return (table.id < temporary_ids ? "main." : "temp.") + quote_name(table.name); }
+
 /// The + leaves the comparison to the parent's affinity, as when the child's row came.
-std::string parent_of_child(const ForeignKey& key) {
-  std::string where;
+std::string parent_of_child(const ForeignKey& key, std::string where = {}) {
   for (size_t i = 0; i < key.child_columns.size(); ++i) {
     where += (where.empty() ? "p." : " AND p.") + quote_name(key.parent->columns[key.parent_columns[i]].name) + key.collate(i) + " = +c." +
              quote_name(key.child->columns[key.child_columns[i]].name);
   }
-  return "EXISTS (SELECT 1 FROM main." + quote_name(key.parent->name) + " AS p WHERE " + where + ")";
+  return "EXISTS (SELECT 1 FROM " + placed_name(*key.parent) + " AS p WHERE " + where + ")";
 }
 
 std::string has_key(const ForeignKey& key) { return (key.full ? begun(key) : whole(key)) + and_condition(key); }
-std::string child_rows(const ForeignKey& key) { return "main." + quote_name(key.child->name) + " AS c WHERE " + has_key(key); }
+std::string child_rows(const ForeignKey& key) { return placed_name(*key.child) + " AS c WHERE " + has_key(key); }
 
 }  // namespace
+
+std::string referring_rows(const ForeignKey& key, const std::string& condition) {
+  return "SELECT 1 FROM " + child_rows(key) + " AND " + parent_of_child(key, condition);
+}
 
 Result<std::string> foreign_key_check_query(const Schema& schema, const Table* table) {
   std::string sql = "SELECT '' AS \"table\", 0 AS \"rowid\", '' AS \"parent\", 0 AS \"fkid\" WHERE 0";
@@ -227,7 +235,7 @@ KeyDuties duties_of_drop(const Schema& schema, const Table& table, bool asked_fo
       continue;
     }
     if (asked_for && sets) {
-      duties.actions.push_back("UPDATE main." + quote_name(key.child->name) + " AS c SET " + set_list(key, key.on_delete) +
+      duties.actions.push_back("UPDATE main." + quote_name(key.child->name) + " AS c SET " + set_list(key, true) +
                                " WHERE " + has_key(key) + " AND " + parent_of_child(key));
     }
     duties.checks.push_back({"SELECT 1 FROM " + rows + " LIMIT 1", refers_to(key, asked_for ? "" : would)});

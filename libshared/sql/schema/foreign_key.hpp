@@ -30,6 +30,7 @@ struct ForeignKey {
   bool full = false;                       // MATCH FULL: its columns are all NULL, or none is
   std::string condition;                   // of a partial key, in parentheses; empty: it holds for all rows
   std::vector<std::string> type_orders{};  // of the parent's key, for each column; may be empty if none has one
+  std::vector<size_t> set_on_delete{};     // positions that ON DELETE SET NULL or DEFAULT changes; empty: all child_columns
 
   /// How the values of its column at `place` compare.
   KeyColumn parent_part(size_t place) const;
@@ -50,6 +51,9 @@ std::vector<ForeignKey> keys_beyond(const Schema& own, const Schema& other);
 /// counts. `table`: the one child to look at; nullptr: all. failed: a constraint that makes no sense.
 Result<std::string> foreign_key_check_query(const Schema& schema, const Table* table);
 
+/// Returns a query of the children whose parent meets a condition. The key has a parent, and no mismatch.
+std::string referring_rows(const ForeignKey& key, const std::string& condition);
+
 /// What DDL owes to foreign keys.
 struct KeyDuties {
   struct Check {
@@ -67,8 +71,8 @@ KeyDuties key_duties(const Schema& schema, const ParsedStatement& ddl, bool aske
 
 /// What a condition on rows of the child has to end with; empty unless the key is partial.
 std::string and_condition(const ForeignKey& key);
-/// The list of an UPDATE that does SET NULL, or SET DEFAULT, to a child.
-std::string set_list(const ForeignKey& key, KeyAction action);
+/// The list of an UPDATE that does SET NULL, or SET DEFAULT, to the child of a deleted or an updated row.
+std::string set_list(const ForeignKey& key, bool deleted);
 /// The parent's columns are no key.
 std::unexpected<Error> key_mismatch(const ForeignKey& key);
 

@@ -9,9 +9,11 @@ namespace ddb::sql {
 namespace {
 
 /// A tenant that is also in the primary key has one collation in both places: a row omits the value if either part yields it.
+/// A language's order is left out, because the tables without the tenant in their key would not have it.
 KeyColumn tenant_part(const Table& table, uint32_t column) {
   const auto declared = std::ranges::find(table.primary_key, column, &KeyColumn::column);
-  if (declared != table.primary_key.end()) return {column, declared->collation, false, {}, declared->type_order};
+  if (declared != table.primary_key.end() && !has_byte_equality(declared->type_order))
+    return {column, declared->collation, false, {}, declared->type_order};
   return {column, table.column(column)->collation, false, {}};
 }
 

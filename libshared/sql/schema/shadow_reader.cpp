@@ -16,6 +16,7 @@
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/sqlite_error.hpp"
 #include "sql/parse/text_definition.hpp"
+#include "sql/row/collation_versions.hpp"
 #include "sql/row/column_types.hpp"
 #include "sql/row/program_collations.hpp"
 #include "sql/row/query.hpp"
@@ -29,6 +30,7 @@
 #include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/sqlite_features.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -141,6 +143,7 @@ class TableReader {
     if (before_ == nullptr) table_.id = next_id_++;
     if (before_ != nullptr) table_.rows = before_->rows;
     table_.oldest_sqlite = before_ != nullptr && before_->sql == table_.sql ? before_->oldest_sqlite : oldest_sqlite_for(table_.sql);
+    table_.collation_version = collation_version_for(descriptor_of(table_).uses, before_ != nullptr ? before_->collation_version : "");
     if (const auto text = parse_text_definition(table_.sql)) return read_text(*text);
     for (const auto step : {&TableReader::read_kind, &TableReader::read_columns, &TableReader::keep_column_ids,
                             &TableReader::read_indexes, &TableReader::read_stage})
@@ -305,12 +308,14 @@ class TableReader {
       index.knows_generated = old->knows_generated;
       index.tokens = old->tokens;
       index.oldest_sqlite = old->oldest_sqlite;
+      index.collation_version = old->collation_version;
       if (index.name == old->name) index.identity = old->identity;
     } else {
       index.id = next_id_++;
       index.knows_generated = true;
       index.tokens = tokens_of(table_, index);
       index.oldest_sqlite = oldest_sqlite_for(index.sql);
+      index.collation_version = collation_version_for(descriptor_of(index).uses);
       index.readable = index.has_expressions() && readable_where(table_, index).has_value();
     }
     table_.indexes.push_back(std::move(index));

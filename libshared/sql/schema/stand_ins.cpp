@@ -93,6 +93,7 @@ void StandIns::read(std::string_view sql, const Schema& schema) {
     if (!node.is_relation() || !is_of_sessions(name) || schema.find_table(name) != nullptr || schema.find_object(name) != nullptr)
       continue;
     tables_.try_emplace(name);
+    if (name == "pg_sequence") tables_[name].insert({"seqrelid", "seqstart"});  // a query of a sequence has no alias for it
     if (node.parent->is(NodeKind::source)) aliases.emplace(to_lower(s.name(label_of(*node.parent))), name);
   }
   for (const SyntaxNode& node : s.tree().nodes()) {

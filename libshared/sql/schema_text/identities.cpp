@@ -47,7 +47,7 @@ class Identifier {
       if (!schema_.namespaces.contains(id) || schema_.namespaces.at(id).name != space.name)
         changed_namespaces_.insert(to_lower(space.identity.name));
     if (states_namespace(stated_)) changed_namespaces_.clear();
-    for (ObjectMap* const objects : {&schema_.views, &schema_.types, &schema_.routines})
+    for (ObjectMap* const objects : {&schema_.views, &schema_.types, &schema_.routines, &schema_.collations})
       for (auto& [id, object] : *objects)
         if (is_due(object)) object.identity = placed(object.kind(), stated_for(object), id, bare_stored_name(object));
     for (const auto& [id, table] : schema_.tables)
@@ -162,7 +162,7 @@ void identify_with_namespaces(Schema& schema) {
 std::string misplaced_object(const Schema& schema) {
   for (const auto& [id, table] : schema.tables)
     if (place_for(schema, id, table.name).schema != table.identity.schema) return table.name;
-  for (const ObjectMap* const objects : {&schema.views, &schema.types, &schema.routines})
+  for (const ObjectMap* const objects : {&schema.views, &schema.types, &schema.routines, &schema.collations})
     for (const auto& [id, object] : *objects)
       if (place_for(schema, id, bare_stored_name(object)).schema != object.identity.schema) return object.name;
   return {};
@@ -184,7 +184,7 @@ Result<void> check_stated_places(const Schema& before, const Schema& after, cons
   };
   if (stated.empty()) return fits;
   for (const auto& [id, table] : after.tables) check(table, before.tables, table.name);
-  for (const auto objects : {&Schema::views, &Schema::types, &Schema::routines})
+  for (const auto objects : {&Schema::views, &Schema::types, &Schema::routines, &Schema::collations})
     for (const auto& [id, object] : after.*objects) check(object, before.*objects, bare_stored_name(object));
   return fits;
 }

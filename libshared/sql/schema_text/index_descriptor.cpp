@@ -45,6 +45,7 @@ std::string Uniqueness::encode() const {
   std::string out;
   const auto add = [&](std::string_view mark) { out.append(" ").append(mark); };
   if (equal_nulls) add(equal_nulls_mark);
+  if (primary) add(primary_mark);
   if (role == Role::index) add(no_constraint_mark);
   if (role == Role::constraint) add(constraint_mark);
   if (role >= Role::deferrable) add(deferred_mark);
@@ -71,7 +72,7 @@ IndexDescriptor IndexDescriptor::decode(std::string_view create) {
   const TokenSpan keys = element_list(s);
   if (keys.empty()) return {};
   const std::string_view marks = gap_behind(s, keys.last - 1);
-  IndexDescriptor out{.uniqueness = {decode_role(s), has_mark(create, equal_nulls_mark)},
+  IndexDescriptor out{.uniqueness = {decode_role(s), has_mark(create, equal_nulls_mark), has_mark(marks, primary_mark)},
                       .words = IndexWords::decode(marks),
                       .comment = comment_behind(s, keys.first - 1),
                       .uses = ExpressionUses::decode(s, keys.first)};

@@ -27,6 +27,7 @@ struct Uniqueness {
   };
   Role role = Role::unstated;
   bool equal_nulls = false;  // NULLS NOT DISTINCT
+  bool primary = false;      // it is the PRIMARY KEY of a partition
 
   /// What follows the last key; each comment has a space before it.
   std::string encode() const;

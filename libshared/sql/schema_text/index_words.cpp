@@ -10,7 +10,7 @@
 
 namespace ddb::sql {
 
-/// [USING method] ([class] [NULLS], ...) [INCLUDE ("name", ...)] [, WITH ('option', ...)]; earlier releases stop at that comma.
+/// [USING method] ([COLLATE order] [class] [NULLS], ...) [INCLUDE ("name", ...)] [, WITH ('option', ...)]; earlier releases stop at that comma.
 IndexWords IndexWords::decode(std::string_view sql) {
   const std::string text = unescaped_from_mark(mark_text(sql, index_options_begin).value_or(""));
   const ParsedStatement s = parse_statement(text);
@@ -22,6 +22,7 @@ IndexWords IndexWords::decode(std::string_view sql) {
     for (++i; i < s.tokens.size() && !s.symbol(i, ")"); ++i) {
       if (s.symbol(i, ",")) out.columns.emplace_back();
       else if (s.is(i, "NULLS")) out.columns.back().nulls_otherwise = true;
+      else if (s.is(i, "COLLATE")) out.columns.back().collation = s.name(++i);
       else out.columns.back().operator_class = s.name(i);
     }
     ++i;
@@ -41,7 +42,10 @@ std::string IndexWords::encode() const {
     for (size_t i = 0; i < columns.size(); ++i) {
       const Column& one = columns[i];
       out += i == 0 ? "" : ", ";
-      if (!one.operator_class.empty()) out += quote_name(one.operator_class) + (one.nulls_otherwise ? " " : "");
+      if (!one.collation.empty()) out += fmt::format("COLLATE {} ", quote_name(one.collation));
+      // Earlier releases take the last name for the class.
+      if (!one.operator_class.empty() || !one.collation.empty())
+        out += quote_name(one.operator_class) + (one.nulls_otherwise ? " " : "");
       if (one.nulls_otherwise) out += "NULLS";
     }
     out += ")";

@@ -14,6 +14,7 @@ struct IndexWords {
   struct Column {
     std::string operator_class = {};  // as declared; empty: the type's own
     bool nulls_otherwise = false;     // first where the column ascends, last where it descends
+    std::string collation = {};       // the order that its COLLATE names (pg/type/collation.hpp); empty: it has none
 
     bool operator==(const Column&) const = default;
   };

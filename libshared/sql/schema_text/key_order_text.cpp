@@ -30,7 +30,7 @@ std::string with_key_orders_hidden(std::string_view create) {
   const ParsedStatement s = parse_statement(create);
   Edits edits{create};
   for (const size_t end : ends_of_key_parts(s))
-    if (s.is(end - 1, "COLLATE") && s.name(end).starts_with("pg_"))
+    if (s.is(end - 1, "COLLATE") && (s.name(end).starts_with("pg_") || involves_language(s.name(end))))
       edits.replace(s.tokens[end - 1].offset, s.tokens[end].end(),
                     fmt::format("{}{}{}", key_order_begin, escaped_for_mark(s.name(end)), mark_end));
   return edits.apply();

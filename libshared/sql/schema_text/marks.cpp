@@ -51,6 +51,34 @@ std::string with_mark_behind(const ParsedStatement& create, size_t token, std::s
                       : out.insert(create.tokens.at(token).end(), create.symbol(token, "(") ? comment + " " : " " + comment);
 }
 
+std::string list_mark(std::string_view begin, const std::vector<std::string>& texts) {
+  std::string list;
+  for (const std::string& text : texts) list += (list.empty() ? "" : " ") + quote_text(text);
+  return list.empty() ? "" : fmt::format(" {}{}{}", begin, escaped_for_mark(list), mark_end);
+}
+
+std::string map_mark(std::string_view begin, const std::map<std::string, std::string>& texts) {
+  std::vector<std::string> list;
+  for (const auto& [key, value] : texts) list.insert(list.end(), {key, value});
+  return list_mark(begin, list);
+}
+
+std::vector<std::string> list_in_mark(std::string_view sql, std::string_view begin) {
+  const auto list = mark_text(sql, begin).transform(unescaped_from_mark);
+  if (!list) return {};
+  const ParsedStatement s = parse_statement(*list);
+  std::vector<std::string> out;
+  for (size_t i = 0; i < s.tokens.size(); ++i) out.push_back(s.name(i));
+  return out;
+}
+
+std::map<std::string, std::string> map_in_mark(std::string_view sql, std::string_view begin) {
+  const std::vector<std::string> list = list_in_mark(sql, begin);
+  std::map<std::string, std::string> out;
+  for (size_t i = 1; i < list.size(); i += 2) out[list[i - 1]] = list[i];
+  return out;
+}
+
 std::string escaped_for_mark(std::string_view text) {
   std::string out;
   for (const char c : text) {

@@ -2,6 +2,7 @@
 // them (t/0002-layers.t). A name that ends in _begin is followed by a text and `mark_end`.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -16,6 +17,7 @@ constexpr std::string_view mark_end = " */";
 // Of tables and columns.
 constexpr std::string_view comment_begin = "/* comment: ";  // also of an index
 constexpr std::string_view typed_mark = "/* pg types */";
+constexpr std::string_view row_type_begin = "/* of type: ", populated_begin = "/* populated: ";
 constexpr std::string_view domain_begin = "/* domain ";
 constexpr std::string_view key_sequence_begin = "/* sequence: ", key_sequence_comment_begin = "/* sequence comment: ";
 constexpr std::string_view expiry_begin = "/* ddb expire after ";
@@ -28,7 +30,7 @@ constexpr std::string_view label_order_mark = "/* in order */";
 
 // Of constraints and indexes.
 constexpr std::string_view full_match_mark = "/* enforced */";
-constexpr std::string_view not_valid_mark = "/* not valid */";
+constexpr std::string_view not_valid_mark = "/* not valid */", exceptions_mark = "/* with exceptions */";
 constexpr std::string_view deferred_mark = "/* unique when committed */", immediate_mark = "/* or by each statement */";
 constexpr std::string_view constraint_mark = "/* constraint */", no_constraint_mark = "/* index */";
 constexpr std::string_view equal_nulls_mark = "/* nulls not distinct */";
@@ -36,18 +38,26 @@ constexpr std::string_view exclusion_begin = "/* excludes: ";
 constexpr std::string_view index_options_begin = "/* declared: ";
 constexpr std::string_view key_order_begin = "/* key order: ";  // only outside of ddb (key_order_text.hpp)
 
-// Of partitions.
+// Of foreign keys.
+constexpr std::string_view foreign_keys_begin = "/* foreign keys ", set_columns_begin = "/* only: ";
+
+// Of partitions and their triggers.
+constexpr std::string_view own_columns_begin = "/* columns: ", own_defaults_begin = "/* defaults: ";
+constexpr std::string_view primary_mark = "/* primary */";
+constexpr std::string_view trigger_partition_begin = "/* of partition: ", partition_states_begin = "/* in partitions: ";
 constexpr std::string_view partition_condition_mark = "/* partition */", partition_key_mark = "/* foreign key */";
 
 // Of views, types, routines, schemas and triggers.
 constexpr std::string_view kind_begin = "/* kind: ";
 constexpr std::string_view names_outside_begin = "/* without: ";
 constexpr std::string_view view_source_begin = "/* query: ", view_binding_begin = "/* bound: ";
+constexpr std::string_view view_options_begin = "/* options: ";
 constexpr std::string_view definer_mark = "/* as owner */";
-constexpr std::string_view trigger_state_begin = "/* trigger ";
+constexpr std::string_view trigger_state_begin = "/* trigger ", view_timing_begin = "/* for the statement: ";
 constexpr std::string_view trigger_source_begin = "/* ";
 
-// Of a table in FROM.
+// Of a table in FROM, or one that is changed. These are never stored.
+constexpr std::string_view view_path_begin = "/* through ";
 constexpr std::string_view locked_mark = "/* locked */";
 
 /// The block comments of SQL, or of a part of it that begins outside of a token. What literals, names and line comments hold is none.
@@ -61,6 +71,13 @@ std::optional<std::string_view> mark_text(std::string_view sql, std::string_view
 std::string_view gap_behind(const ParsedStatement& s, size_t token);
 /// The statement with this mark in that gap, in place of an earlier one. An empty text removes the mark.
 std::string with_mark_behind(const ParsedStatement& create, size_t token, std::string_view begin, std::string_view text);
+
+/// Returns a space and a mark with these texts; nothing if there are none.
+std::string list_mark(std::string_view begin, const std::vector<std::string>& texts);
+std::string map_mark(std::string_view begin, const std::map<std::string, std::string>& texts);
+/// Returns the texts that list_mark() or map_mark() was given.
+std::vector<std::string> list_in_mark(std::string_view sql, std::string_view begin);
+std::map<std::string, std::string> map_in_mark(std::string_view sql, std::string_view begin);
 
 /// Any text in a form that neither ends a comment nor begins another one.
 std::string escaped_for_mark(std::string_view text);

@@ -9,6 +9,7 @@
 #include "sql/schema_text/comments.hpp"
 #include "sql/schema_text/marks.hpp"
 #include "sql/schema_text/old_definitions.hpp"
+#include "sql/schema_text/partition_text.hpp"
 
 namespace ddb::sql {
 
@@ -27,14 +28,16 @@ constexpr KindText kind_texts[]{{ObjectKind::view, "view"},
                                 {ObjectKind::domain, "domain", "domain_definition"},
                                 {ObjectKind::routine, "routine", "function_text"},
                                 {ObjectKind::schema, "schema", "schema_name"},
+                                {ObjectKind::collation, "collation", "text_order, lc_collate, lc_ctype, icu_locale"},
                                 {ObjectKind::extension, "extension", "version"}};
 constexpr std::string_view extension_suffix = "$extension";
 constexpr std::string_view no_labels = "SELECT NULL WHERE 0", no_attributes = "SELECT NULL, NULL WHERE 0";
 
 std::string stored_view(std::string_view name, ObjectKind kind, std::string_view query) {
   const KindText& text = *std::ranges::find(kind_texts, kind, &KindText::kind);
-  return fmt::format("CREATE VIEW {}{} {}{}{} ({}) AS {}", kind == ObjectKind::extension ? "IF NOT EXISTS " : "",
-                     quote_name(name), kind_begin, text.word, mark_end, text.columns, query);
+  const bool may_exist = kind == ObjectKind::extension || name == default_collation_name;
+  return fmt::format("CREATE VIEW {}{} {}{}{} ({}) AS {}", may_exist ? "IF NOT EXISTS " : "", quote_name(name), kind_begin,
+                     text.word, mark_end, text.columns, query);
 }
 
 void append_row(std::string& values, const std::string& row) { values += (values.empty() ? "VALUES (" : ", (") + row + ")"; }
@@ -60,6 +63,12 @@ std::optional<ObjectDescriptor> decode_listed(ObjectKind kind, const ParsedState
   return ObjectDescriptor{std::move(type)};
 }
 
+std::optional<ObjectDescriptor> decode_collation(std::string_view name, const ParsedStatement& query) {
+  const auto texts = listed_texts(query, no_labels).value_or(std::vector<std::string>{});
+  if (texts.size() < 4 || !name.ends_with(collation_suffix) || !LanguageName::parse(texts[0])) return std::nullopt;
+  return ObjectDescriptor{CollationDescriptor{texts[0], texts[1], texts[2], texts[3]}};
+}
+
 /// Of SELECT with one literal.
 std::optional<ObjectDescriptor> decode_literal(ObjectKind kind, std::string_view name, const ParsedStatement& query) {
   if (query.tokens.size() != 2) return std::nullopt;
@@ -81,7 +90,10 @@ std::optional<ObjectDescriptor> decode_partition(const ParsedStatement& query) {
   if (!query.is(1, "partition_bound") || !query.is(9, "FROM") || !query.is(11, "WHERE")) return std::nullopt;
   const std::string_view condition = query.cut({12, query.tokens.size()});
   if (!has_mark(condition, partition_condition_mark)) return std::nullopt;
-  return ObjectDescriptor{PartitionDescriptor{query.name(10), query.name(5), std::string{condition}}};
+  const std::string_view marks = gap_behind(query, 5);
+  return ObjectDescriptor{PartitionDescriptor{query.name(10), query.name(5), std::string{condition},
+                                              list_in_mark(marks, own_columns_begin), map_in_mark(marks, own_defaults_begin),
+                                              has_mark(marks, foreign_keys_begin), bounds_in(condition).size()}};
 }
 
 /// nullopt: it is an ordinary view, or does not fit the kind.
@@ -92,6 +104,7 @@ std::optional<ObjectDescriptor> decode_as(ObjectKind kind, std::string_view name
   switch (kind) {
     case ObjectKind::enumeration:
     case ObjectKind::composite: return decode_listed(kind, parse_statement(view.sql));
+    case ObjectKind::collation: return decode_collation(name, parse_statement(view.sql));
     case ObjectKind::range:
     case ObjectKind::domain:
     case ObjectKind::routine:
@@ -125,8 +138,10 @@ ObjectKind stated_kind(const ParsedStatement& create) {
 }  // namespace
 
 std::string PartitionDescriptor::encode(std::string_view name) const {
-  return fmt::format("CREATE VIEW {} AS WITH partition_bound AS (SELECT {}) SELECT * FROM {} WHERE {}", quote_name(name),
-                     quote_text(bound), quote_name(parent), condition);
+  const std::string marks = list_mark(own_columns_begin, columns) + map_mark(own_defaults_begin, defaults) +
+                            (ignores_keys ? list_mark(foreign_keys_begin, {"ignored"}) : "");
+  return fmt::format("CREATE VIEW {} AS WITH partition_bound AS (SELECT {}{}) SELECT * FROM {} WHERE {}", quote_name(name),
+                     quote_text(bound), marks, quote_name(root), condition);
 }
 
 std::string EnumDescriptor::encode(std::string_view name) const {
@@ -172,6 +187,12 @@ std::string ExtensionDescriptor::encode() const {
   return stored_view(stored_name(), ObjectKind::extension, "SELECT " + quote_text(version));
 }
 
+std::string CollationDescriptor::encode(std::string_view name) const {
+  return stored_view(name, ObjectKind::collation,
+                     fmt::format("VALUES ({}, {}, {}, {})", quote_text(order), quote_text(lc_collate), quote_text(lc_ctype),
+                                 quote_text(icu_locale)));
+}
+
 ObjectDescriptor ObjectDescriptor::decode(std::string_view name, std::string_view create, ObjectKind kind) {
   const ParsedStatement s = parse_statement(create);
   ViewText view = ViewText::decode(create);
@@ -204,6 +225,12 @@ const ObjectDescriptor& descriptor_of(const SchemaObject& object) {
 bool runs_as_owner(const SchemaObject& object) {
   const auto* const routine = object_as<RoutineDescriptor>(object);
   return routine != nullptr && routine->definer;
+}
+
+const CollationDescriptor* default_collation(const Schema& schema) {
+  for (const auto& [id, object] : schema.collations)
+    if (object.name == default_collation_name) return object_as<CollationDescriptor>(object);
+  return nullptr;
 }
 
 const ViewText& query_of(const View& view) {

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -27,9 +28,14 @@ struct MaterializedQuery {
 
 /// Some rows of a partitioned table (partition_text.hpp).
 struct PartitionDescriptor {
-  std::string parent;
+  std::string root;       // the table that stores them
   std::string bound;      // "FOR VALUES IN ('a')", "DEFAULT"
   std::string condition;  // as partition_condition() returns it
+  /// Its first columns for PostgreSQL's clients. The others follow in the root's order.
+  std::vector<std::string> columns = {};
+  std::map<std::string, std::string> defaults = {};  // by column, where Column::default_sql is not the root's
+  bool ignores_keys = false;                         // as TableDescriptor's, for changes that name this partition
+  size_t depth = 1;                                  // below the root; decoded from the condition
 
   std::string encode(std::string_view name) const;
   bool operator==(const PartitionDescriptor&) const = default;
@@ -100,10 +106,27 @@ struct ExtensionDescriptor {
   bool operator==(const ExtensionDescriptor&) const = default;
 };
 
+/// Ends the name of a collation, which may also be that of a relation.
+constexpr std::string_view collation_suffix = "$collation";
+/// The collation that holds the locale of the database. It outlasts the schema public.
+constexpr std::string_view default_collation_name = "default$collation";
+
+struct CollationDescriptor {
+  std::string order;  // a LanguageName; columns, keys and stored SQL name the collation by it
+  // As the client has written them, for catalogs and dumps; empty: not given.
+  std::string lc_collate = {};
+  std::string lc_ctype = {};
+  std::string icu_locale = {};
+
+  /// The default one has IF NOT EXISTS, so a database keeps its locale when a dump is loaded.
+  std::string encode(std::string_view name) const;
+  bool operator==(const CollationDescriptor&) const = default;
+};
+
 struct ObjectDescriptor {
   /// ViewText: an ordinary view.
   std::variant<ViewText, MaterializedQuery, PartitionDescriptor, EnumDescriptor, CompositeDescriptor, RangeTypeDescriptor,
-               DomainDescriptor, RoutineDescriptor, NamespaceDescriptor, ExtensionDescriptor, ModuleTable>
+               DomainDescriptor, RoutineDescriptor, NamespaceDescriptor, ExtensionDescriptor, CollationDescriptor, ModuleTable>
       object;
   ObjectKind kind = ObjectKind::view;
   std::string comment = {};  // of COMMENT ON
@@ -132,6 +155,9 @@ inline bool is_routine(const SchemaObject& object) { return object.kind() == Obj
 bool runs_as_owner(const SchemaObject& object);
 /// Of an ordinary or a materialized view; empty for other objects.
 const ViewText& query_of(const View& view);
+
+/// The locale of the database; nullptr: it has none, and sorts texts by their bytes.
+const CollationDescriptor* default_collation(const Schema& schema);
 
 /// All of one kind, in order of creation.
 template <class Descriptor>

@@ -1,5 +1,7 @@
 #include "sql/schema_text/partition_bound.hpp"
 
+#include <charconv>
+
 #include "sql/parse/head.hpp"
 
 namespace ddb::sql {
@@ -23,6 +25,10 @@ PartitionBound PartitionBound::decode(std::string_view words) {
   PartitionBound out;
   size_t open = 3;
   if (s.is(2, "IN")) out.listed = bound_values(s, open);
+  if (s.is(2, "WITH")) {  // (modulus 4, remainder 1)
+    std::from_chars(s.at(5).begin(), s.at(5).end(), out.modulus);
+    std::from_chars(s.at(8).begin(), s.at(8).end(), out.remainder);
+  }
   if (!s.is(2, "FROM")) return out;
   out.from = bound_values(s, open);
   out.to = bound_values(s, ++open);

@@ -20,10 +20,12 @@ struct PartitionBound {
   std::vector<Value> listed = {};
   std::vector<Value> from = {};  // inclusive; one for each column of the key
   std::vector<Value> to = {};    // exclusive
+  int64_t modulus = 0;           // zero: it is no hash partition
+  int64_t remainder = 0;
 
   /// Of PartitionDescriptor::bound.
   static PartitionBound decode(std::string_view words);
-  bool is_default() const { return listed.empty() && from.empty(); }
+  bool is_default() const { return listed.empty() && from.empty() && modulus == 0; }
 };
 
 }  // namespace ddb::sql

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sql/schema_text/marks.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::sql {
@@ -14,9 +15,9 @@ namespace {
 /// By Kind. They are stored.
 constexpr std::array<std::string_view, 3> note_kinds{"enabled", "forced", "policy"};
 
-std::string note_text(SecurityNote note, std::string_view name, std::string_view table) {
+std::string note_text(SecurityNote note, std::string_view name, std::string_view table, bool on_partition) {
   note.texts.emplace(note.texts.begin(), note_kinds.at(static_cast<size_t>(note.kind)));
-  return TriggerDescriptor::encode_note(name, table, note.texts);
+  return TriggerDescriptor::encode_note(name, table, note.texts, on_partition);
 }
 
 SecurityNote note_of(const Policy& policy) {
@@ -42,7 +43,7 @@ std::string SecurityNote::create_text(const Schema& schema, std::string_view tab
   std::string name = base;
   const auto is_taken = [&](const auto& entry) { return same_name(entry.second.name, name); };
   for (int number = 2; std::ranges::any_of(schema.triggers, is_taken); ++number) name = base + " " + std::to_string(number);
-  return note_text(*this, name, table);
+  return note_text(*this, name, table, schema.find_view(table) != nullptr);
 }
 
 std::vector<SecurityNote> security_notes(const Schema& schema, std::string_view table, SecurityNote::Kind kind) {
@@ -69,7 +70,9 @@ std::string Policy::create_text(const Schema& schema, std::string_view table) co
   return note_of(*this).create_text(schema, table);
 }
 
-std::string Policy::text_in_place_of(const Trigger& stored) const { return note_text(note_of(*this), stored.name, stored.table); }
+std::string Policy::text_in_place_of(const Trigger& stored) const {
+  return note_text(note_of(*this), stored.name, stored.table, parse_statement(stored.sql).is(3, "INSTEAD"));
+}
 
 std::vector<Policy> policies_of(const Schema& schema, std::string_view table) {
   std::vector<Policy> out;
@@ -81,6 +84,15 @@ std::vector<Policy> policies_of(const Schema& schema, std::string_view table) {
 RowSecurity RowSecurity::of(const Schema& schema, std::string_view table) {
   return {.enabled = !security_notes(schema, table, SecurityNote::Kind::enabled).empty(),
           .forced = !security_notes(schema, table, SecurityNote::Kind::forced).empty()};
+}
+
+std::optional<Table> secured_partition(const Schema& schema, const View* view) {
+  const auto* const partition = view != nullptr ? object_as<PartitionDescriptor>(*view) : nullptr;
+  const Table* const root = partition != nullptr ? schema.find_table(partition->root) : nullptr;
+  if (root == nullptr || !RowSecurity::of(schema, view->name).enabled) return std::nullopt;
+  Table table = *root;
+  table.id = view->id, table.name = view->name, table.identity = view->identity;
+  return table;
 }
 
 std::string locked_clause() { return " " + std::string{locked_mark}; }

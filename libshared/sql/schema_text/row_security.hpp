@@ -58,6 +58,9 @@ std::string locked_clause();
 /// True if that stands between the name at this token and its alias.
 bool is_locked_source(const ParsedStatement& s, size_t name);
 
+/// Returns a partition that has row-level security as a table with its root's columns; nullopt: `view` is none such, or nullptr.
+std::optional<Table> secured_partition(const Schema& schema, const View* view);
+
 struct RowSecurity {
   bool enabled = false;
   bool forced = false;

@@ -45,6 +45,9 @@ class TableDecoder {
     if (list.empty()) return {};
     out_.comment = comment_behind(s_, list.first - 1);
     out_.is_typed = has_mark(gap_behind(s_, list.first - 1), typed_mark);
+    out_.ignores_keys = has_mark(gap_behind(s_, list.first - 1), foreign_keys_begin);
+    out_.row_type = unescaped_from_mark(mark_text(gap_behind(s_, list.first - 1), row_type_begin).value_or(""));
+    out_.is_populated = !has_mark(gap_behind(s_, list.first - 1), populated_begin);
     out_.uses = ExpressionUses::decode(s_, list.first);
     for (const TokenSpan element : split_row(s_, list))
       if (!element.empty()) read_element(element);
@@ -134,6 +137,7 @@ class TableDecoder {
     if (read == nullptr) return read_other_clause(name, first);
     read->body = body;
     read->name = name;
+    read->comment = comment_behind(s_, body);
     read->tokens = {first, at_};
     read->sql = s_.cut({body, at_});
     read->valid = !has_mark(read->sql, not_valid_mark);
@@ -177,9 +181,11 @@ class TableDecoder {
     TableDescriptor::Check& check = out_.checks.emplace_back();
     TokenSpan span = take_parentheses();
     check.condition = {span.first + 1, span.last - 1};
+    check.has_exceptions = has_mark(gap_behind(s_, span.first), exceptions_mark);
     const auto key = PartitionColumns::decode(name, s_, span);
     if (key) out_.partition_key = key;
-    check.partition = PartitionCheck::decode(s_, span);
+    check.partition = PartitionCheck::decode(name, s_, span);
+    if (check.partition) check.has_exceptions = has_mark(gap_behind(s_, check.partition->tokens.first), exceptions_mark);
     check.serves_partitions = key || check.partition;
     while (span.first + 2 < span.last && s_.symbol(span.first + 1, "(") &&
            skip_parentheses(s_, span.first + 1, span.last) == span.last - 1)
@@ -211,6 +217,9 @@ class TableDecoder {
     key.parent_columns = take_names();
     while (at_ < end_) {
       if (accept("ON")) {
+        for (const std::string& place : list_in_mark(gap_behind(s_, at_ - 2), set_columns_begin))
+          std::from_chars(place.data(), place.data() + place.size(), key.set_on_delete.emplace_back());
+        std::erase_if(key.set_on_delete, [&](size_t place) { return place >= std::max<size_t>(key.columns.size(), 1); });
         const std::string event = to_lower(take_name());
         const KeyAction action = take_action();
         if (event == "delete") key.on_delete = action;
@@ -321,12 +330,47 @@ std::string with_key_sequence(std::string_view create, std::string_view column, 
 
 std::string rowid_type_clause(std::string_view type) { return fmt::format(" CONSTRAINT {} NOT NULL", type); }
 
+std::string with_ignored_keys(std::string_view create, bool ignores) {
+  const ParsedStatement s = parse_statement(create);
+  const size_t open = element_list(s).first - 1;
+  if (ignores) return with_mark_behind(s, open, foreign_keys_begin, "ignored");
+  const std::string_view mark = find_mark(gap_behind(s, open), foreign_keys_begin);
+  if (mark.empty()) return std::string{create};
+  const auto begin = static_cast<size_t>(mark.data() - create.data());
+  return std::string{create}.erase(begin, create.find_first_not_of(' ', begin + mark.size()) - begin);
+}
+
+std::string set_on_delete_clause(const std::vector<size_t>& places) {
+  std::vector<std::string> texts;
+  for (const size_t place : places) texts.push_back(std::to_string(place));
+  return list_mark(set_columns_begin, texts);
+}
+
 std::string full_match_clause() { return fmt::format(" MATCH {} FULL", full_match_mark); }
 
 std::string with_validity(std::string constraint, bool valid) {
   const ParsedStatement s = parse_statement(constraint);
   const size_t open = element_list(s).first - 1;
   return constraint.replace(s.tokens.at(open).end(), gap_behind(s, open).size(), valid ? "" : fmt::format("{} ", not_valid_mark));
+}
+
+std::string with_exceptions(std::string_view sql) {
+  const std::string_view mark = find_mark(sql, not_valid_mark);
+  return mark.empty() ? "" : std::string{sql}.insert(static_cast<size_t>(mark.data() - sql.data()), exceptions_mark);
+}
+
+bool has_check_exceptions(const Table& table) {
+  return std::ranges::any_of(descriptor_of(table).checks, &TableDescriptor::Check::has_exceptions);
+}
+
+std::string with_row_type(std::string_view create, std::string_view type) {
+  const ParsedStatement s = parse_statement(create);
+  return with_mark_behind(s, element_list(s).first - 1, row_type_begin, type);
+}
+
+std::string with_population(std::string_view create, bool is_populated) {
+  const ParsedStatement s = parse_statement(create);
+  return with_mark_behind(s, element_list(s).first - 1, populated_begin, is_populated ? "" : "no");
 }
 
 TableDescriptor::ForeignKey decode_foreign_key(std::string_view text) {

@@ -55,9 +55,8 @@ struct TableDescriptor {
     std::string sql = {};   // without its name
     /// Those of a key. Of a CHECK: the column in whose definition it stands, if any.
     std::vector<std::string> columns = {};
-    /// False: NOT VALID, so older rows may violate a foreign key. They are checked against a CHECK all the same, because a row that
-    /// violates one could never be changed.
-    bool valid = true;
+    bool valid = true;  // false: NOT VALID
+    std::string comment = {};
     size_t body = 0;  // the token at which `sql` begins
   };
   struct Check : Constraint {
@@ -66,6 +65,7 @@ struct TableDescriptor {
     std::optional<PartitionCheck> partition = {};
     bool serves_partitions = false;  // it is a partition's own, or stores the partition key
     TokenSpan condition = {};        // within the parentheses of CHECK
+    bool has_exceptions = false;     // it is NOT VALID, and stored rows violated it when it was added
   };
   struct Key : Constraint {
     bool primary = false;  // else UNIQUE
@@ -85,6 +85,8 @@ struct TableDescriptor {
     bool full = false;           // and it holds: the columns are all NULL, or none is
     std::string condition = {};  // of a partition's key, in parentheses; empty: it holds for all rows
     TokenSpan deferral = {};     // from [NOT] DEFERRABLE on; without that, it is empty and at the key's end
+    /// The places in `columns` that ON DELETE SET NULL or SET DEFAULT changes; empty: all.
+    std::vector<size_t> set_on_delete = {};
   };
 
   // All in the order of the text.
@@ -99,9 +101,12 @@ struct TableDescriptor {
   std::string_view rowid_type = {};  // "int4" or "int2": what PostgreSQL's clients see of an INTEGER PRIMARY KEY; empty: int8
   std::optional<PartitionColumns> partition_key = {};
   ExpressionUses uses = {};
+  std::string row_type = {};         // the stored name of the type in CREATE TABLE ... OF
+  bool is_populated = true;          // false: a materialized view WITH NO DATA
   bool is_typed = false;             // see typed_table.hpp
   bool has_conflict_clause = false;  // a constraint of any kind says ON CONFLICT
   bool fails_on_conflict = false;    // one says ON CONFLICT FAIL
+  bool ignores_keys = false;         // DISABLE TRIGGER ALL: changes of its rows neither check foreign keys nor make them act
 
   /// Of any text. A damaged mark counts as none.
   static TableDescriptor decode(std::string_view create);
@@ -132,10 +137,22 @@ std::string with_key_sequence(std::string_view create, std::string_view column, 
 std::string key_sequence_clause(const KeySequence& sequence);
 /// What follows INTEGER for TableDescriptor::rowid_type.
 std::string rowid_type_clause(std::string_view type);
+/// The CREATE TABLE with this TableDescriptor::ignores_keys.
+std::string with_ignored_keys(std::string_view create, bool ignores);
+/// What stands before ON DELETE for ForeignKey::set_on_delete.
+std::string set_on_delete_clause(const std::vector<size_t>& places);
 /// What follows REFERENCES and the parent for ForeignKey::full.
 std::string full_match_clause();
 /// A CHECK or foreign key of a table, valid or NOT VALID.
 std::string with_validity(std::string constraint, bool valid);
+/// A text with a CHECK that is NOT VALID, marked with Check::has_exceptions; empty: it has no such CHECK.
+std::string with_exceptions(std::string_view sql);
+/// True if a CHECK of the table has exceptions.
+bool has_check_exceptions(const Table& table);
+/// The CREATE TABLE with another TableDescriptor::row_type, which may be empty.
+std::string with_row_type(std::string_view create, std::string_view type);
+/// The CREATE TABLE with another TableDescriptor::is_populated.
+std::string with_population(std::string_view create, bool is_populated);
 /// Of what follows FOREIGN KEY in ALTER TABLE.
 TableDescriptor::ForeignKey decode_foreign_key(std::string_view text);
 

@@ -2,6 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
+
+#include "sql/parse/rewriter.hpp"
 #include "sql/schema_text/marks.hpp"
 
 namespace ddb::sql {
@@ -10,11 +14,38 @@ namespace {
 
 constexpr std::string_view cannot_run = "'this trigger calls a stored function, which cannot run here'";
 /// SQLite accepts a column that the table does not have, and never fires the trigger.
-constexpr std::string_view note_event = "AFTER UPDATE OF row_security_note ON";
+constexpr std::string_view note_event = "UPDATE OF row_security_note ON";
+/// By TriggerState. They are stored.
+constexpr std::array<std::string_view, 4> state_names{"origin", "disabled", "replica", "always"};
+
+TriggerState state_named(std::string_view name) {
+  return static_cast<TriggerState>((std::ranges::find(state_names, name) - state_names.begin()) % std::ssize(state_names));
+}
+
+TriggerMarks decode_trigger_marks(std::string_view gap) {
+  const auto text = [&](std::string_view begin) { return unescaped_from_mark(mark_text(gap, begin).value_or("")); };
+  TriggerMarks out{state_named(text(trigger_state_begin)), text(trigger_partition_begin), {}, text(view_timing_begin)};
+  for (const auto& [partition, state] : map_in_mark(gap, partition_states_begin)) out.states[partition] = state_named(state);
+  return out;
+}
+
+std::string encode_trigger_marks(const TriggerMarks& marks) {
+  std::map<std::string, std::string> states;
+  for (const auto& [partition, state] : marks.states)
+    if (state != marks.state) states[partition] = state_names.at(static_cast<size_t>(state));
+  std::string out = map_mark(partition_states_begin, states);
+  const auto add = [&](std::string_view begin, std::string_view text) {
+    if (!text.empty()) out += fmt::format(" {}{}{}", begin, escaped_for_mark(text), mark_end);
+  };
+  if (marks.state != TriggerState::origin) add(trigger_state_begin, state_names.at(static_cast<size_t>(marks.state)));
+  add(trigger_partition_begin, marks.partition);
+  add(view_timing_begin, marks.view_timing);
+  return out;
+}
 
 std::vector<std::string> decode_note(const ParsedStatement& s) {
-  constexpr size_t body = 9;  // CREATE TRIGGER name AFTER UPDATE OF column ON table
-  if (!s.is(body, "BEGIN") || !s.is(body + 1, "SELECT") || s.cut({3, body - 1}) != note_event) return {};
+  const size_t body = s.is(3, "AFTER") ? 9 : 10;  // CREATE TRIGGER name AFTER UPDATE OF column ON table
+  if (!s.is(body, "BEGIN") || !s.is(body + 1, "SELECT") || s.cut({body - 5, body - 1}) != note_event) return {};
   std::vector<std::string> texts;
   for (size_t i = body + 2; i < s.tokens.size() && !s.is(i, "END"); i += 2) {
     if (s.tokens[i].kind != TokenKind::string) return {};
@@ -47,7 +78,9 @@ std::string FunctionTrigger::encode() const {
 TriggerDescriptor TriggerDescriptor::decode(std::string_view create) {
   const ParsedStatement s = parse_statement(create);
   TriggerDescriptor out{.function = decode_function(s), .note = decode_note(s)};
-  out.is_disabled = out.function && mark_text(gap_behind(s, s.tokens.size() - 2), trigger_state_begin) == "disabled";
+  out.marks = decode_trigger_marks(gap_behind(s, s.tokens.size() - 2));
+  out.relation = out.marks.partition.empty() ? s.own_name(s.head.on_table) : out.marks.partition;
+  out.is_around_view = !out.marks.view_timing.empty();
   const size_t on = find_word(s, {0, s.tokens.size()}, "ON");
   for (const std::string_view event : {"INSERT", "UPDATE", "DELETE"})
     if (find_word(s, {0, on}, event) < on) out.event = event;
@@ -58,15 +91,39 @@ TriggerDescriptor TriggerDescriptor::decode(std::string_view create) {
   return out;
 }
 
-std::string TriggerDescriptor::encode_note(std::string_view name, std::string_view table, const std::vector<std::string>& texts) {
+std::string TriggerDescriptor::encode_note(std::string_view name, std::string_view table, const std::vector<std::string>& texts,
+                                           bool on_partition) {
   std::string list;
   for (const std::string& text : texts) list += (list.empty() ? "" : ", ") + quote_text(text);
-  return fmt::format("CREATE TRIGGER {} {} {} BEGIN SELECT {}; END", quote_name(name), note_event, quote_name(table), list);
+  return fmt::format("CREATE TRIGGER {} {} {} {} BEGIN SELECT {}; END", quote_name(name), on_partition ? "INSTEAD OF" : "AFTER",
+                     note_event, quote_name(table), list);
 }
 
-std::string with_trigger_state(std::string_view create, bool is_disabled) {
+TriggerState TriggerMarks::state_in(const std::string& relation) const {
+  const auto own = states.find(relation);
+  return own == states.end() ? state : own->second;
+}
+
+std::string placed_trigger(std::string_view create, std::string_view table, const TriggerMarks& marks) {
   const ParsedStatement s = parse_statement(create);
-  return with_mark_behind(s, s.tokens.size() - 2, trigger_state_begin, is_disabled ? "disabled" : "");
+  Edits edits{create};
+  const auto replace = [&](size_t i, std::string text) { edits.replace(s.tokens[i].offset, s.tokens[i].end(), std::move(text)); };
+  if (!marks.view_timing.empty() && s.is_any(s.head.name.last, {"BEFORE", "AFTER"})) replace(s.head.name.last, "INSTEAD OF");
+  if (!same_name(s.own_name(s.head.on_table), table)) replace(s.head.on_table.last - 1, quote_name(table));
+  const size_t last = s.tokens.size() - 2, begin = s.tokens[last].end();
+  const std::string_view gap = gap_behind(s, last);
+  const std::string old = encode_trigger_marks(decode_trigger_marks(gap));
+  edits.replace(begin, begin + (gap.starts_with(old) ? old : gap).size(), encode_trigger_marks(marks));
+  return edits.apply();
+}
+
+std::string with_renamed_partition(const Trigger& trigger, const std::string& name, const std::string& new_name) {
+  TriggerMarks marks = descriptor_of(trigger).marks;
+  if (same_name(trigger.table, name)) return placed_trigger(trigger.sql, new_name, marks);
+  const auto state = marks.states.extract(name);
+  if (!state) return trigger.sql;
+  marks.states[new_name] = state.mapped();
+  return placed_trigger(trigger.sql, trigger.table, marks);
 }
 
 const TriggerDescriptor& descriptor_of(const Trigger& trigger) {

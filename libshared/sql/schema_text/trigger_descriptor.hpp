@@ -3,6 +3,8 @@
 //   CREATE TRIGGER "t on item, insert" AFTER INSERT ON item BEGIN /* <CREATE TRIGGER> */ SELECT raise_error('...'), NEW."price"; END
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -30,22 +32,44 @@ struct FunctionTrigger {
   bool operator==(const FunctionTrigger&) const = default;
 };
 
+/// When a trigger fires, as ALTER TABLE has set it.
+enum class TriggerState : uint8_t { origin, disabled, replica, always };
+constexpr bool fires_in(TriggerState state, bool as_replica) {
+  return state == TriggerState::always || state == (as_replica ? TriggerState::replica : TriggerState::origin);
+}
+
+/// What the marks before END say.
+struct TriggerMarks {
+  TriggerState state = TriggerState::origin;
+  std::string partition = {};                       // that it was created on; to SQLite it is on the root
+  std::map<std::string, TriggerState> states = {};  // by the partitions that inherit it with another state
+  std::string view_timing = {};  // BEFORE or AFTER, of a statement trigger on a view; to SQLite it is INSTEAD OF
+
+  TriggerState state_in(const std::string& relation) const;
+  bool operator==(const TriggerMarks&) const = default;
+};
+
 struct TriggerDescriptor {
   std::string_view event = {};  // INSERT, UPDATE, DELETE or TRUNCATE
   std::optional<FunctionTrigger> function =
       {};                              // only if PostgreSQL's grammar takes its source: any body may begin with a comment
   std::vector<std::string> note = {};  // the texts of a note; empty: it is none
-  bool is_disabled = false;            // by ALTER TABLE; only one that calls a function can be
-  ExpressionUses uses = {};            // of its condition and its body
+  TriggerMarks marks = {};
+  std::string relation = {};    // that it was created on
+  bool is_around_view = false;  // it has TriggerMarks::view_timing, and so does not change the view
+  ExpressionUses uses = {};     // of its condition and its body
 
   /// Of any text.
   static TriggerDescriptor decode(std::string_view create);
   /// The whole CREATE TRIGGER of a note with at least one text.
-  static std::string encode_note(std::string_view name, std::string_view table, const std::vector<std::string>& texts);
+  static std::string encode_note(std::string_view name, std::string_view table, const std::vector<std::string>& texts,
+                                 bool on_partition = false);
 };
 
-/// The CREATE TRIGGER with this TriggerDescriptor::is_disabled.
-std::string with_trigger_state(std::string_view create, bool is_disabled);
+/// Returns the CREATE TRIGGER with these marks, and on this table or view for SQLite.
+std::string placed_trigger(std::string_view create, std::string_view table, const TriggerMarks& marks);
+/// Returns the trigger's text after a partition has got another name.
+std::string with_renamed_partition(const Trigger& trigger, const std::string& name, const std::string& new_name);
 
 /// Valid until the trigger changes or ends.
 const TriggerDescriptor& descriptor_of(const Trigger& trigger);

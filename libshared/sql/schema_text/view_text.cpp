@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
 #include <charconv>
 #include <map>
 
@@ -82,7 +84,47 @@ void follow_anchors(const ParsedStatement& create, size_t first, std::vector<Ref
     if (const auto found = renamed.find(one.object); found != renamed.end()) one.object = found->second;
 }
 
+constexpr std::array<std::string_view, 3> check_option_words{"", "local", "cascaded"};
+
+/// Returns a space and the mark, or nothing.
+std::string view_options_mark(const ViewOptions& options) {
+  if (options == ViewOptions{}) return {};
+  std::vector<std::string> texts{!options.barrier   ? ""
+                                 : *options.barrier ? "barrier"
+                                                    : "no barrier",
+                                 std::string{options.check_word()}};
+  texts.insert(texts.end(), options.defaults.begin(), options.defaults.end());
+  return list_mark(view_options_begin, texts);
+}
+
+ViewOptions view_options_in(std::string_view gap) {
+  const std::vector<std::string> texts = list_in_mark(gap, view_options_begin);
+  if (texts.size() < 2) return {};
+  return {texts[0].empty() ? std::nullopt : std::optional{texts[0] == "barrier"},
+          ViewOptions::check_named(texts[1]),
+          {texts.begin() + 2, texts.end()}};
+}
+
 }  // namespace
+
+std::string_view ViewOptions::check_word() const { return check_option_words.at(static_cast<size_t>(check)); }
+
+ViewOptions::Check ViewOptions::check_named(std::string_view word) {
+  const auto* const found = std::ranges::find(check_option_words, word);
+  return found == check_option_words.end() ? Check::none : static_cast<Check>(found - check_option_words.begin());
+}
+
+std::string with_view_options(std::string_view create, const ViewOptions& options) {
+  const ParsedStatement s = parse_statement(create);
+  const size_t as = find_word(s, s.all(), "AS");
+  return with_mark_behind(s, as, view_options_begin, "").insert(s.tokens.at(as).end(), view_options_mark(options));
+}
+
+std::vector<std::string> ViewText::column_names() const {
+  std::vector<std::string> out = columns;
+  for (size_t i = out.size(); i < results.size(); ++i) out.push_back(results[i].name);
+  return out;
+}
 
 ViewText ViewText::decode(std::string_view create) {
   const ParsedStatement s = parse_statement(create);
@@ -97,6 +139,7 @@ ViewText ViewText::decode(std::string_view create) {
     out.query.references.clear();
     out.results.clear();
   }
+  out.options = view_options_in(gap_behind(s, as));
   follow_anchors(s, as + 1, out.query.references);
   return out;
 }
@@ -104,7 +147,8 @@ ViewText ViewText::decode(std::string_view create) {
 std::string ViewText::encode() const {
   std::string list;
   for (const std::string& column : columns) list += (list.empty() ? " (" : ", ") + quote_name(column);
-  return fmt::format("CREATE VIEW {}{}{} AS {}", quote_name(name), list, list.empty() ? "" : ")", body());
+  return fmt::format("CREATE VIEW {}{}{} AS{} {}", quote_name(name), list, list.empty() ? "" : ")", view_options_mark(options),
+                     body());
 }
 
 std::string ViewText::body() const {

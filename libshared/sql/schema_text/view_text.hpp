@@ -8,6 +8,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,6 +16,27 @@
 #include "sql/schema_text/reference.hpp"
 
 namespace ddb::sql {
+
+/// What WITH (...), CHECK OPTION and ALTER VIEW have set. security_invoker is a part of Access.
+struct ViewOptions {
+  enum class Check : uint8_t { none, local, cascaded };
+
+  std::optional<bool> barrier = {};  // security_barrier; nullopt: it was not set
+  Check check = Check::none;
+  std::vector<std::string> defaults = {};  // of its first columns, in PostgreSQL's dialect; an empty one: none
+
+  bool is_barrier() const { return barrier.value_or(false); }
+  /// Returns "local", "cascaded" or nothing.
+  std::string_view check_word() const;
+  /// Returns Check::none for any other word.
+  static Check check_named(std::string_view word);
+  /// Returns the DEFAULT of the column at this place, from 0; empty: it has none.
+  std::string_view default_at(size_t place) const { return place < defaults.size() ? defaults[place] : std::string_view{}; }
+  bool operator==(const ViewOptions&) const = default;
+};
+
+/// Returns the CREATE VIEW with these options in place of its own.
+std::string with_view_options(std::string_view create, const ViewOptions& options);
 
 struct ViewText {
   struct Result {
@@ -30,15 +52,18 @@ struct ViewText {
   BoundText query = {};                   // without a source if none was kept
   std::vector<Result> results = {};       // of the query, when it was bound
   std::string sql = {};                   // what SQLite runs
+  ViewOptions options = {};
 
   /// Of any CREATE VIEW. References have the names that their anchors have now. A damaged binding counts as none.
   static ViewText decode(std::string_view create);
   /// The whole CREATE VIEW.
   std::string encode() const;
-  /// What follows its AS.
+  /// What follows its AS, without the options.
   std::string body() const;
   /// Whether it has references and results.
   bool is_bound() const { return !results.empty(); }
+  /// Returns the names of the view's columns; empty if only SQLite knows them.
+  std::vector<std::string> column_names() const;
   bool operator==(const ViewText&) const = default;
 };
 

@@ -8,6 +8,8 @@
 #include "sql/change/add_primary_key.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/read/virtual_table.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -33,7 +35,10 @@ Executed answer_of(const ParsedStatement& s, const SqlResult<void>& done) {
 Executed DefinitionRunner::run(const ParsedStatement& s, std::span<const Parameter> parameters) {
   const auto may = check_privileges(s);
   Executed defined = answer_of(s, may);
-  if (may) privileges_.while_defining(object_changed_by(s, *txn_.present_schema()), [&] { defined = define(s, parameters); });
+  const auto carry_on = [&] {
+    privileges_.while_defining(object_changed_by(s, *txn_.present_schema()), [&] { defined = define(s, parameters); });
+  };
+  if (may) s.head.kind == StatementKind::alter ? privileges_.without_force(carry_on) : carry_on();
   access_.audit(s.head.tag, s, defined);
   return defined;
 }
@@ -58,6 +63,14 @@ SqlResult<void> DefinitionRunner::check_privileges(const ParsedStatement& s) {
                                                                : "view " + schema->objects().at(target).name;
       return permission_error({Code::refused, "must be owner of " + name, {}, {}});
     }
+  }
+  if (s.head.tag == "CREATE VIEW" &&
+      !s.head.object.empty()) {  // a change of a partition skips the statement triggers of its root
+    const ObjectDescriptor made = ObjectDescriptor::decode(s.head.object.back(), s.text, ObjectKind::partition);
+    const auto* const partition = std::get_if<PartitionDescriptor>(&made.object);
+    const Table* const root = partition != nullptr ? schema->find_table(partition->root) : nullptr;
+    if (root != nullptr && !rights.owns(root->id))
+      return permission_error({Code::refused, "must be owner of table " + root->name, {}, {}});
   }
   for (const DefinitionNames named = DefinitionNames::of(s); const std::string& name : named.parents) {
     const Table* const parent = schema->find_table(name);
@@ -91,7 +104,7 @@ SqlResult<void> DefinitionRunner::lock_ahead(const ParsedStatement& s) {
 }
 
 Executed DefinitionRunner::define(const ParsedStatement& s, std::span<const Parameter> parameters) {
-  if (Delivery none; work_.temporary().owns(s)) return runner_.run({s.text, parameters, &s}, none);
+  if (work_.temporary().owns(s)) return define_temporary(s, parameters);
   if (auto may = block_.check_writable(); !may) return std::unexpected(may.error());
   if (auto error = virtual_table(s)) return std::unexpected(to_sql_error(*std::move(error)));
   if (creates_table_of_sqlite(s)) return result_of(s);
@@ -108,7 +121,7 @@ Executed DefinitionRunner::define(const ParsedStatement& s, std::span<const Para
   if (*rebuild) return commands_.atomically([&] { return copier_.rebuild(s); });
   auto altered = parse_deferred_unique(s);
   if (!altered) altered = parse_alter_table(s.text);
-  if (altered) return answer_of(s, block_.is_open() ? alter_in_block(s, *altered) : alter_alone(s, *altered));
+  if (altered) return answer_of(s, alter(s, *altered));
   if (const auto key =
           block_.is_open() ? parse_add_primary_key(ddl) : std::nullopt) {  // it moves the rows while others write them
     uint64_t next_id = schema->next_id;
@@ -119,6 +132,18 @@ Executed DefinitionRunner::define(const ParsedStatement& s, std::span<const Para
   const KeyDuties duties = settings_.foreign_keys ? key_duties(*schema, s, settings_.asked_for_foreign_keys) : KeyDuties{};
   if (duties.empty() && target_of("DROP TABLE", s, *schema) == nullptr) return apply_plain(s);
   return commands_.atomically([&] { return apply_with_duties(s, duties); });
+}
+
+/// Only PostgreSQL's clients get the forms of ALTER TABLE that SQLite lacks.
+Executed DefinitionRunner::define_temporary(const ParsedStatement& s, std::span<const Parameter> parameters) {
+  if (s.head.kind == StatementKind::alter && settings_.options.temporary_keys) {
+    if (const auto wanted = parse_alter_table(s.text)) (void)work_.sequences().before_change({}, *wanted);  // it makes no request
+    const auto rewrite = rewrite_of_temporary(s, work_.temporary().text_of(s.head.object.back()));
+    if (!rewrite) return std::unexpected(to_sql_error(rewrite.error()));
+    if (*rewrite) return commands_.atomically([&] { return answer_of(s, copier_.rewrite(**rewrite)); });
+  }
+  Delivery none;
+  return runner_.run({s.text, parameters, &s}, none);
 }
 
 SqlResult<void> DefinitionRunner::check_form(const ParsedStatement& s) const {
@@ -172,6 +197,17 @@ SqlResult<void> DefinitionRunner::carry_out(const KeyDuties& duties) {
     if (*orphans > 0) return std::unexpected(to_sql_error(check.error));
   }
   return {};
+}
+
+/// A CHECK that is NOT VALID gets exceptions only if it needs them, because they take a schema level.
+SqlResult<void> DefinitionRunner::alter(const ParsedStatement& s, const AlterTable& wanted) {
+  if (auto ready = with_sqlstate(work_.sequences().before_change(*txn_.present_schema(), wanted)); !ready) return ready;
+  auto done = block_.is_open() ? alter_in_block(s, wanted) : alter_alone(s, wanted);
+  if (done || wanted.change != AlterTable::Change::add_check || unfit_rows(wanted).empty()) return done;
+  const bool is_of_row = done.error().error.cause == Cause::failed_check || done.error().sqlstate.starts_with("22");
+  const std::string lenient = is_of_row ? with_exceptions(s.text) : "";
+  const auto again = parse_alter_table(lenient);
+  return again && unfit_rows(*again).empty() ? alter(parse_statement(lenient), *again) : done;
 }
 
 /// The second check finds rows that came before all gateways knew of a new constraint.

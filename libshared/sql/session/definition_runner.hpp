@@ -37,10 +37,12 @@ class DefinitionRunner : private SessionContext {
 
  private:
   SqlResult<std::unique_ptr<env::KvTxn>> lock(const ParsedStatement& s);
+  Executed define_temporary(const ParsedStatement& s, std::span<const Parameter> parameters);
   SqlResult<void> check_form(const ParsedStatement& s) const;
   Executed apply_plain(const ParsedStatement& s);
   Executed apply_with_duties(const ParsedStatement& s, const KeyDuties& duties);
   SqlResult<void> carry_out(const KeyDuties& duties);
+  SqlResult<void> alter(const ParsedStatement& s, const AlterTable& wanted);
   SqlResult<void> alter_alone(const ParsedStatement& s, const AlterTable& wanted);
   SqlResult<void> alter_in_block(const ParsedStatement& s, const AlterTable& wanted);
   SqlResult<void> check_again_after_commit(const AlterTable& constraint);

@@ -92,7 +92,7 @@ Executed Dispatcher::execute_in_turn(const Request& request, Delivery& delivery)
 
 Executed Dispatcher::dispatch(const Request& request, Delivery& delivery) {
   if (const ParsedStatement* const known = usual_control(request.sql)) return commands_.run(*known);
-  if (work_.planner().find(request.sql) != nullptr) return runner_.run(request, delivery);
+  if (work_.planner().find(request.sql, request.options.view_paths.get()) != nullptr) return runner_.run(request, delivery);
   // SQLite would run what stands before it, such as a DELETE without its WHERE.
   if (const size_t nul = request.sql.find('\0'); nul != std::string_view::npos) {
     const Error error{Code::usage, "a statement cannot have a NUL byte in it", "write char(0), or bind the value", {}};
@@ -147,7 +147,7 @@ Executed Dispatcher::dispatch_command(const ParsedStatement& s, const Request& r
     default: return commands_.run(s);
   }
   if (auto reason = about_files(s)) return std::unexpected(to_sql_error(*std::move(reason)));
-  if (s.is(0, "TRUNCATE")) return truncations_.run(s, request.options.truncate_phase);
+  if (s.is(0, "TRUNCATE")) return truncations_.run(s, request.options);
   if (!s.is(0, "VACUUM")) return runner_.run(request, delivery);  // for SQLite's syntax error
   if (auto wrong = parse_error(work_.db(), s.text)) return std::unexpected(*std::move(wrong));
   return result_of(s);  // nodes free space by themselves
@@ -165,6 +165,7 @@ Executed Dispatcher::dispatch_pragma(const ParsedStatement& s, const Request& re
 
 Executed Dispatcher::explain_route(const ParsedStatement& s, const RouteStatement& route, Request request, Delivery& delivery) {
   request.sql = route.sql, request.parsed = nullptr;
+  const Restore through{work_.planner().view_paths(), request.options.view_paths.get()};
   RouteExplainer explainer{*this, block_};
   Delivery none;
   auto rows = route.analyze ? explainer.analyze([&] { return execute_in_turn(request, none); }) : explainer.predict(request);
@@ -204,13 +205,14 @@ SqlResult<void> Dispatcher::resume_query(bool all) {
   return done;
 }
 
-SqlResult<std::vector<ColumnInfo>> Dispatcher::describe(const ParsedStatement& s) {
+SqlResult<std::vector<ColumnInfo>> Dispatcher::describe(const ParsedStatement& s, const ViewPaths* paths) {
   if (auto settled = settle(); !settled) return std::unexpected(settled.error());
   if (auto known = catalog_.look_for(s.text); !known) return std::unexpected(to_sql_error(known.error()));
   if (const auto route = find_route(s)) return route_columns(route->analyze);
   const bool has_plan =
       (s.head.kind >= StatementKind::select && s.head.kind <= StatementKind::erase) || s.head.kind == StatementKind::explain;
   if (!has_plan) return {};
+  const Restore through{work_.planner().view_paths(), paths};
   if (stack_.is_running()) return executor_.describe(s.text);
   const auto clause = find_as_of(s);
   const auto at =

@@ -33,7 +33,7 @@ class Dispatcher : private SessionContext {
     return lost_ ? std::unexpected(*lost_) : executor_.queries().is_suspended() ? resume_query(true) : SqlResult<void>{};
   }
   /// Returns the columns that a statement would return.
-  SqlResult<std::vector<ColumnInfo>> describe(const ParsedStatement& s);
+  SqlResult<std::vector<ColumnInfo>> describe(const ParsedStatement& s, const ViewPaths* paths = nullptr);
   void rollback();
 
   ReadTime& time() { return time_; }

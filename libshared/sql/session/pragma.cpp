@@ -110,6 +110,7 @@ SqlResult<Outcome> run_pragma(const ParsedStatement& s, Executor& executor, bool
   }
   if (name == "disabled_mechanisms") return pragma_mechanisms(s, executor);
   if (name == "batches") return pragma_batches(s, executor);
+  if (name == "ignore_check_constraints" && s.head.pragma.assigns) return switch_setting(s, executor.settings().ignores_checks, true);
   if (name == "query_only") return switch_setting(s, executor.settings().query_only, true);
   if (name == "defer_foreign_keys") return switch_setting(s, executor.settings().defer_foreign_keys, true);
   if (name == "schema_version") return one_value(s, static_cast<int64_t>(executor.transaction().present_schema()->version));

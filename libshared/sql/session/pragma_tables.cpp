@@ -140,6 +140,9 @@ Result<void> add_own(Executor& executor) {
     return list_of(*std::move(rows));
   });
   add("foreign_keys", "foreign_keys", one_number([&executor]() -> Result<int64_t> { return executor.settings().foreign_keys ? 1 : 0; }));
+  add("defer_foreign_keys", "defer_foreign_keys", one_number([&executor]() -> Result<int64_t> { return executor.settings().defer_foreign_keys ? 1 : 0; }));
+  add("query_only", "query_only", one_number([&executor]() -> Result<int64_t> { return executor.settings().query_only ? 1 : 0; }));
+  add("schema_version", "schema_version", one_number([&executor]() -> Result<int64_t> { return static_cast<int64_t>(executor.transaction().present_schema()->version); }));
   add("foreign_key_check", R"("table", rowid, parent, fkid, arg HIDDEN)", [&executor] { return violations(executor); }, 4);
   for (const char* name : {"integrity_check", "quick_check"}) add(name, std::string{name} + ", arg HIDDEN", [&executor] { return findings(executor); }, 1);
   return rc == SQLITE_OK ? Result<void>{} : std::unexpected(sqlite_error(db));

@@ -75,8 +75,11 @@ SqlResult<bool> RowChecker::finds_violation(const AlterTable& constraint, Statem
   const ParsedStatement s = parse_statement(query);
   if (s.tokens.empty()) return false;
   Delivery counter;
-  const auto ran = s.head.kind == StatementKind::pragma ? foreign_key_check(s, counter, options)
-                                                        : runner_.run({query, {}, &s, options}, counter);
+  Executed ran;
+  privileges_.without_force([&] {
+    ran = s.head.kind == StatementKind::pragma ? foreign_key_check(s, counter, options)
+                                               : runner_.run({query, {}, &s, options}, counter);
+  });
   return ran ? SqlResult<bool>{counter.rows() > 0} : std::unexpected(ran.error());
 }
 

@@ -72,6 +72,7 @@ Executed TableCopier::rebuild(const ParsedStatement& s) {
 
 SqlResult<void> TableCopier::copy(const TableRebuild& table) {
   const Restore keys{settings_.foreign_keys, false};  // children will find their parents again
+  const Restore checks{settings_.ignores_checks, true};
   for (const std::string& text : table.before)
     if (auto defined = executor_.schema_editor().define(text); !defined) return defined;
   if (auto copied = fill(table.copy); !copied) {
@@ -90,6 +91,43 @@ SqlResult<void> TableCopier::copy(const TableRebuild& table) {
   for (const std::string& text : table.after)
     if (auto defined = executor_.schema_editor().define(text); !defined) return defined;
   return {};
+}
+
+/// True if a temporary table refers to a row that this one lacks.
+static bool has_orphans(sqlite3* db, const std::string& parent) {
+  const auto found = Query::prepare(db, "PRAGMA temp.foreign_key_check");
+  while (found && found->step() == SQLITE_ROW)
+    if (same_name(found->text(2), parent)) return true;
+  return false;
+}
+
+/// The rows wait in another table, because SQLite would make views and foreign keys follow a renamed one.
+SqlResult<void> TableCopier::rewrite(const TemporaryRewrite& table) {
+  block_.log().give_up();
+  Temporary& temporary = work_.temporary();
+  const std::string name = "temp." + quote_name(table.table), rows = "temp." + quote_name(table.table + " before ALTER");
+  const std::string indexes = temporary.parts_of(table.table, "index"), triggers = temporary.parts_of(table.table, "trigger");
+  const bool is_emptied = temporary.is_emptied_at_commit(table.table);
+  const auto run = [&](const std::string& sql) {
+    const auto ran = runner_.count_rows({sql});
+    return ran ? SqlResult<void>{} : std::unexpected(ran.error());
+  };
+  const Restore counters{counters_.values(), counters_.values()};
+  auto done = run(fmt::format("CREATE TABLE {} ({})", rows, table.columns));
+  if (done) done = run(fmt::format("INSERT INTO {} SELECT {} FROM {}", rows, table.values, name));
+  if (const Restore keys{settings_.options.temporary_keys, false}; done) {  // children keep theirs
+    done = run("DROP TABLE " + name);
+    if (done) done = run(table.create);
+  }
+  if (done && is_emptied) temporary.empty_at_commit();
+  if (done) done = with_sqlstate(work_.run(indexes));
+  if (done) done = work_.temporary_keys().check_new(*work_.schema());
+  if (done) done = run(fmt::format("INSERT INTO {} ({}) SELECT * FROM {}", name, table.columns, rows));
+  if (done) done = with_sqlstate(work_.temporary_keys().check_deferred(table.table));
+  if (done && has_orphans(work_.db(), table.table))
+    return refuse(SqlState::foreign_key_violation, "FOREIGN KEY constraint failed");
+  if (done) done = with_sqlstate(work_.run(triggers));
+  return done ? run("DROP TABLE " + rows) : done;
 }
 
 /// Checks the constraints that the copy has not.

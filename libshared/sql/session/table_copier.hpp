@@ -7,7 +7,7 @@
 
 namespace ddb::sql {
 
-/// Both need an open block. A failure undoes their definitions, and the copied rows are in no counter.
+/// All need an open block. A failure undoes the definitions of stored tables, and the copied rows are in no counter.
 class TableCopier : private SessionContext {
  public:
   TableCopier(const SessionContext& context, TransactionBlock& block, StatementRunner& runner, RowChecker& checker)
@@ -16,6 +16,8 @@ class TableCopier : private SessionContext {
   Executed create_as(const ParsedStatement& s, std::span<const Parameter> parameters);
   /// For a statement that rebuild_for() accepts.
   Executed rebuild(const ParsedStatement& s);
+  /// After a failure the caller has to roll back, as PostgreSQL's clients do.
+  SqlResult<void> rewrite(const TemporaryRewrite& table);
 
  private:
   SqlResult<std::string> definition_for_query(const ParsedStatement& s);

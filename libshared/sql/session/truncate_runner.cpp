@@ -4,7 +4,7 @@
 
 namespace ddb::sql {
 
-Executed TruncateRunner::run(const ParsedStatement& s, TruncatePhase phase) {
+Executed TruncateRunner::run(const ParsedStatement& s, const StatementOptions& options) {
   const size_t at = s.is(1, "TABLE") ? 2 : 1;
   if (!s.is_name(at) || at + 1 != s.tokens.size()) return refuse("TRUNCATE takes the name of one table", Code::usage);
   const std::string name = s.name(at);
@@ -12,26 +12,30 @@ Executed TruncateRunner::run(const ParsedStatement& s, TruncatePhase phase) {
   if (!rights) return std::unexpected(to_sql_error(rights.error()));
   const auto schema = txn_.present_schema();
   const Table* const table = work_.temporary().owns("", name) ? nullptr : schema->find_table(name);
-  if (table == nullptr) return delete_rows(name, phase, false);
+  if (table == nullptr) return delete_rows(name, options, false);
   if (auto may = check_scope(**rights, *schema, table->name, Right::usage); !may) return std::unexpected(may.error());
   const bool is_superuser = (*rights)->everything();
   if (!is_superuser && !(*rights)->may(Right::truncate, table->id))
     return permission_error(denied("table", table->name, Right::truncate));
   // The gate has to stay closed from before the wait until the commit, which takes a block.
   if (!block_.is_open() && !stack_.is_running() && settings_.options.awaits_writers && uses_gates())
-    return commands_.atomically([&] { return run(s, phase); }, TransactionBlock::Origin::begin);
+    return commands_.atomically([&] { return run(s, options); }, TransactionBlock::Origin::begin);
   if (auto waited = await_writers(table->id); !waited) return std::unexpected(waited.error());
-  return delete_rows(name, phase, !is_superuser);
+  return delete_rows(name, options, !is_superuser);
 }
 
 /// It must not share a plan with the client's own DELETE, which has other privileges and policies. A replay would run it as such a one.
-Executed TruncateRunner::delete_rows(const std::string& table, TruncatePhase phase, bool by_privilege) {
+Executed TruncateRunner::delete_rows(const std::string& table, const StatementOptions& options, bool by_privilege) {
+  const TruncatePhase phase = options.truncate_phase;
   const bool deletes = phase == TruncatePhase::all || phase == TruncatePhase::rows;
   const std::string sql = "DELETE FROM " + quote_name(table) + (deletes ? "" : " WHERE 0");
   if (by_privilege) work_.forget_checked_plans(), block_.log().give_up();
   Delivery none;
-  auto done = runner_.run(
-      {.sql = sql, .options = {.truncate_phase = phase}, .truncated_table = table, .has_truncate_privilege = by_privilege}, none);
+  auto done = runner_.run({.sql = sql,
+                           .options = {.truncate_phase = phase, .partition = options.partition},
+                           .truncated_table = table,
+                           .has_truncate_privilege = by_privilege},
+                          none);
   if (by_privilege) work_.forget_checked_plans();
   if (work_.triggers().any()) block_.log().give_up();
   return done;

@@ -16,12 +16,12 @@ class TruncateRunner : private SessionContext {
       : SessionContext{context}, block_{block}, turns_{turns}, runner_{runner}, commands_{commands} {}
 
   /// A deadlock with a writer closes the block.
-  Executed run(const ParsedStatement& s, TruncatePhase phase);
+  Executed run(const ParsedStatement& s, const StatementOptions& options);
   /// As Session::open_writers().
   Result<OpenWriters::Blockers> open_writers(const std::set<uint64_t>& tables);
 
  private:
-  Executed delete_rows(const std::string& table, TruncatePhase phase, bool by_privilege);
+  Executed delete_rows(const std::string& table, const StatementOptions& options, bool by_privilege);
   bool uses_gates() const;
   Result<void> close_gates(std::set<uint64_t> tables);
   SqlResult<void> await_writers(uint64_t table);

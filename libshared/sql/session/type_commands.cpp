@@ -102,11 +102,11 @@ SqlResult<Outcome> TypeCommands::repair(const ParsedStatement& s) {
   const auto tables = tables_of(s.head.pragma);
   if (!tables) return std::unexpected(tables.error());
   const Restore keys{settings_.foreign_keys, false};  // ON UPDATE SET NULL must not act on another spelling of a key
-  const bool had_triggers = work_.stages().uses_triggers();
+  const bool had_triggers = work_.stages().uses_triggers(), was_replica = work_.triggers().acts_as_replica();
   if (auto off = executor_.use_triggers(false); !off) return std::unexpected(to_sql_error(off.error()));
   auto rows = repair_all(*tables);
   if (!rows) (void)run("ROLLBACK");
-  if (auto on = executor_.use_triggers(had_triggers); !on) return std::unexpected(to_sql_error(on.error()));
+  if (auto on = executor_.use_triggers(had_triggers, was_replica); !on) return std::unexpected(to_sql_error(on.error()));
   if (!rows) return std::unexpected(rows.error());
   return Outcome{result_of(s), {{"table", "TEXT"}, {"rows", "INTEGER"}}, *std::move(rows)};
 }

@@ -54,6 +54,10 @@ Result<Config> config_named(std::string_view name) {
           SqlState::undefined_object));
 }
 
+Result<std::string> lexeme_of(const Config& config, std::string_view word) {
+  return config.stems ? stem_of(config.name, lower_case(word)) : lower_case(word);
+}
+
 Result<void> read_words(const Config& config, std::string_view text, const std::function<Result<void>(Word&)>& take) {
   uint16_t position = 0;
   return cut(text, [&](const Piece& piece) -> Result<void> {

@@ -53,6 +53,9 @@ inline constexpr std::array configs{Config{"simple", 3748, false},
 /// By a name as a regconfig is written, which may be quoted or have pg_catalog before it, or by its oid. Errors: not_found.
 Result<Config> config_named(std::string_view name);
 
+/// What the dictionary of a configuration makes of one word; empty: it is a stop word.
+Result<std::string> lexeme_of(const Config& config, std::string_view word);
+
 constexpr size_t lexeme_bytes_max = 2046;
 constexpr uint16_t position_max = 16'383;  // all later words have it, too
 

@@ -71,6 +71,7 @@ Result<std::vector<Position>> take_positions(std::string_view text, size_t& at) 
     int number = 0;
     for (; at < end; ++at) number = std::min<int>(number * 10 + (text[at] - '0'), position_max);
     if (number == 0) return not_a_vector("wrong position info", text);
+    while (at < text.size() && weight_named(text[at]) == 0) ++at;  // another weight may follow the default
     const auto weight = at < text.size() ? weight_named(text[at] == '*' ? 'A' : text[at]) : std::nullopt;
     at += weight ? 1 : 0;
     out.push_back({static_cast<uint16_t>(number), weight.value_or(0)});

@@ -12,6 +12,7 @@
 #include "sql/row/spill_queue.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema_text/old_definitions.hpp"
+#include "sql/schema_text/partition_tree.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
@@ -29,7 +30,7 @@ bool is_fired_by(const TriggerSet::One& one, Timing timing, const TriggerEvent& 
 TriggerSet::One head_of(const Trigger& trigger, Routines::Traits traits) {
   TriggerSet::One one{.trigger = trigger, .traits = std::move(traits), .timing = Timing::before};
   TriggerHead head = parse_trigger(parse_statement(trigger.sql));
-  if (head.is_after) one.timing = Timing::after;
+  if (head.is_after || descriptor_of(trigger).marks.view_timing == "AFTER") one.timing = Timing::after;
   if (head.event == StatementKind::erase) one.event = one.traits.on_truncate ? Event::truncate : Event::erase;
   if (head.event == StatementKind::update) one.event = Event::update;
   one.columns = std::move(head.columns);
@@ -89,6 +90,33 @@ TriggerSet& set_of(std::map<std::string, std::shared_ptr<TriggerSet>>& sets, con
   return *set;
 }
 
+/// Returns TriggerSet::One::partitions, which is empty for a trigger that never fires.
+std::optional<std::set<uint64_t>> partitions_for(const TriggerSet::One& one, const Schema& schema, bool as_replica) {
+  const TriggerMarks& marks = descriptor_of(one.trigger).marks;
+  const auto own = Partition::find(schema, marks.partition);
+  std::set<uint64_t> out;
+  if (!marks.partition.empty() && !own) return out;
+  const bool is_enabled = fires_in(marks.state, as_replica);
+  if (is_enabled) out.insert(own ? own->id : 0);
+  if (one.traits.each_row) {
+    if (!own && marks.states.empty()) return is_enabled ? std::nullopt : std::optional{out};
+    for (const Partition& below : partitions_of(schema, descriptor_of(one.trigger).relation))
+      if (fires_in(marks.state_in(below.name), as_replica)) out.insert(below.id);
+  } else if (own && is_enabled && one.event == Event::truncate) {
+    out.insert(0);
+    for (const Partition& above : ancestors_of(schema, *own)) out.insert(above.id);
+  }
+  return out;
+}
+
+/// The statement triggers of a view fire only around its INSTEAD OF triggers.
+void remove_idle_view_triggers(TriggerSet& set) {
+  std::set<Event> handled;
+  for (const TriggerSet::One& one : set.all)
+    if (one.traits.each_row) handled.insert(one.event);
+  std::erase_if(set.all, [&](const TriggerSet::One& one) { return !handled.contains(one.event); });
+}
+
 std::vector<Value> owned_values(const RowView* row) {
   std::vector<Value> out;
   if (row == nullptr) return out;
@@ -126,6 +154,8 @@ bool TriggerSet::has_for_rows(Timing timing, Event event) const {
 void ProgramTriggers::use_schema(const Schema& schema, bool has_temporary, bool enabled) {
   const bool has_any = routines_ != nullptr && enabled;
   known_ = has_any ? schema.derived<Known>(*routines_) : std::make_shared<const Known>();
+  if (routines_ != nullptr && !enabled && as_replica_)
+    known_ = std::make_shared<const Known>(schema, *routines_, nullptr, std::span<const Trigger>{}, true);
   if (!has_any || !has_temporary) return;
   const auto rows = Query::prepare(db_, "SELECT name, tbl_name, sql FROM temp.sqlite_schema WHERE type = 'trigger'");
   std::vector<Trigger> own;
@@ -135,29 +165,34 @@ void ProgramTriggers::use_schema(const Schema& schema, bool has_temporary, bool 
   if (!own.empty() || !known_->with_bodies.empty()) known_ = std::make_shared<const Known>(schema, *routines_, db_, own);
 }
 
-ProgramTriggers::Known::Known(const Schema& schema, Routines& routines, sqlite3* db, std::span<const Trigger> own) {
+ProgramTriggers::Known::Known(const Schema& schema, Routines& routines, sqlite3* db, std::span<const Trigger> own,
+                              bool as_replica) {
+  const auto add_program = [&](const Trigger& trigger, Sets& sets) {  // false: it is none
+    const auto traits = routines.traits_of(trigger);
+    if (!traits) return false;
+    TriggerSet::One one = head_of(trigger, *traits);
+    one.partitions = partitions_for(one, schema, as_replica);
+    if (one.partitions && one.partitions->empty()) return true;
+    std::vector<TriggerSet::One>& all = set_of(sets, trigger.table).all;
+    const auto name_of = [](const TriggerSet::One& other) -> const std::string& { return other.trigger.name; };
+    all.insert(std::ranges::upper_bound(all, trigger.name, {}, name_of), std::move(one));
+    return true;
+  };
   std::vector<const Trigger*> bodies;
   for (const auto& [id, trigger] : schema.triggers)
-    if (!add_program(trigger, routines, stored)) bodies.push_back(&trigger);
+    if (!add_program(trigger, stored) && !as_replica && fires_in(descriptor_of(trigger).marks.state, false))
+      bodies.push_back(&trigger);
   for (const auto& [relation, set] : stored) {
     const Table* const table = schema.find_table(relation);
+    if (table == nullptr) remove_idle_view_triggers(*set);
     if (table == nullptr) continue;
     follow_generated_columns(*set, *table);
     set->is_partitioned = descriptor_of(*table).partition_key.has_value();
   }
   for (const Trigger& trigger : own)
-    if (!add_program(trigger, routines, temporary) && descriptor_of(trigger).uses.functions.contains("pg_fires"))
+    if (!add_program(trigger, temporary) && descriptor_of(trigger).uses.functions.contains("pg_fires"))
       bodies.push_back(&trigger);
   add_bodies(schema, bodies, db);
-}
-
-bool ProgramTriggers::Known::add_program(const Trigger& trigger, Routines& routines, Sets& sets) {
-  const auto traits = routines.traits_of(trigger);
-  if (!traits) return false;
-  std::vector<TriggerSet::One>& all = set_of(sets, trigger.table).all;
-  const auto name_of = [](const TriggerSet::One& other) -> const std::string& { return other.trigger.name; };
-  all.insert(std::ranges::upper_bound(all, trigger.name, {}, name_of), head_of(trigger, *traits));
-  return true;
 }
 
 /// `bodies`: the oldest first.
@@ -200,6 +235,13 @@ std::shared_ptr<const TriggerSet> ProgramTriggers::of(std::string_view relation,
 }
 
 SqlResult<bool> ProgramTriggers::applies(const TriggerSet::One& one, Change& change) {
+  if (one.partitions) {
+    const auto partition = change.is_statement()
+                               ? change.partition
+                               : routines_->partition_of(one.trigger, change.old_row.empty() ? change.new_row : change.old_row);
+    if (!partition) return std::unexpected(partition.error());
+    if (!one.partitions->contains(*partition)) return false;
+  }
   if (!one.traits.has_condition) return true;
   auto truncation = std::exchange(truncation_, std::nullopt);
   auto holds = routines_->applies({one.trigger, change.event, change.old_row, change.new_row});
@@ -224,6 +266,20 @@ SqlResult<bool> ProgramTriggers::fire_before(Change& change) {
   return true;
 }
 
+/// A row that a trigger has sent to another partition would have missed the triggers there.
+SqlResult<bool> ProgramTriggers::fire_before_insert(Change& change) {
+  const auto own = std::ranges::find_if(change.triggers->all, [&](const TriggerSet::One& one) {
+    return one.partitions && is_fired_by(one, Timing::before, change);
+  });
+  if (own == change.triggers->all.end()) return fire_before(change);
+  const std::vector<Value> given = change.new_row;
+  if (auto goes_on = fire_before(change); goes_on != true) return goes_on;
+  auto moves = routines_->changes_partition({own->trigger, change.event, given, change.new_row});
+  if (moves != true) return moves ? true : moves;
+  return std::unexpected(to_sql_error({SqlState::check_violation, "new row violates partition constraint",
+                                       "a BEFORE INSERT trigger cannot change its partition"}));
+}
+
 bool ProgramTriggers::runs_phase(TruncatePhase phase) const {
   return !truncation_ || truncation_->phase == TruncatePhase::all || truncation_->phase == phase;
 }
@@ -233,12 +289,15 @@ SqlResult<void> ProgramTriggers::begin(Change change) {
   if (truncation_) change.event = Event::truncate;
   if (change.event == Event::update) statement_.target = change.triggers->relation, statement_.assigned = change.assigned;
   const auto is_same = [&](const Change& other) {
-    return other.event == change.event && other.triggers->relation == change.triggers->relation;
+    return other.event == change.event && other.triggers->relation == change.triggers->relation &&
+           other.partition == change.partition;
   };
   if (std::ranges::any_of(statement_.begun, is_same)) return {};
-  // Of an upsert the UPDATE ends first.
-  const bool upserts = !statement_.begun.empty() && statement_.begun.front().event == Event::insert;
-  statement_.begun.insert(upserts ? statement_.begun.begin() : statement_.begun.end(), change);
+  // The events of an upsert or a MERGE end in the reverse order.
+  const Change* const first = statement_.begun.empty() ? nullptr : &statement_.begun.front();
+  const bool ends_first = first != nullptr && (first->event == Event::insert ||
+                                               (first->event == Event::update && first->triggers == change.triggers));
+  statement_.begun.insert(ends_first ? statement_.begun.begin() : statement_.begun.end(), change);
   const auto fired = runs_phase(TruncatePhase::before) ? fire_before(change) : true;
   return fired ? SqlResult<void>{} : std::unexpected(fired.error());
 }
@@ -252,12 +311,13 @@ SqlResult<bool> ProgramTriggers::changes_partition(Change& change) {
 
 SqlResult<bool> ProgramTriggers::before_row(Change& change) {
   if (change.triggers == nullptr || truncation_) return true;
+  if (change.event == Event::insert && change.triggers->is_partitioned) return fire_before_insert(change);
   if (auto goes_on = fire_before(change); goes_on != true) return goes_on;
   if (auto moves = changes_partition(change); moves != true) return moves ? true : moves;
   Change erased{.triggers = change.triggers, .event = Event::erase, .old_row = change.old_row};
   if (auto goes_on = fire_before(erased); goes_on != true) return goes_on;
   Change inserted{.triggers = change.triggers, .event = Event::insert, .new_row = std::move(change.new_row)};
-  auto goes_on = fire_before(inserted);
+  auto goes_on = fire_before_insert(inserted);
   change.new_row = std::move(inserted.new_row);
   if (goes_on != false) return goes_on;
   return std::unexpected(SqlError{
@@ -335,7 +395,9 @@ void ProgramTriggers::note_row(std::string_view relation, bool temporary, std::s
   change.old_row = owned_values(before);
   change.new_row = owned_values(after);
   change.assigned = assigned_in(change, columns);
-  const auto has_condition = [](const TriggerSet::One& one) { return one.traits.has_condition; };
+  const auto has_condition = [](const TriggerSet::One& one) {
+    return one.traits.has_condition || (one.partitions && one.traits.each_row);
+  };
   const bool may_move = change.triggers->is_partitioned && change.event == Event::update;
   const bool is_tested = !may_move && statement_.untested.empty() && std::ranges::none_of(change.triggers->all, has_condition);
   (is_tested ? statement_.rows : statement_.untested).push(std::move(change));

@@ -10,6 +10,7 @@
 #include <set>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "sql/row/rows.hpp"
@@ -32,6 +33,8 @@ struct TriggerSet {
     Event event = Event::insert;
     std::vector<std::string> columns = {};  // of UPDATE OF; empty: any
     std::optional<TriggerBody> body = {};
+    /// It fires only for the rows of the partitions with these ids, or for statements that name them; zero is the root. nullopt: for all.
+    std::optional<std::set<uint64_t>> partitions = {};
 
     /// `assigned`: nullptr if the columns are unknown.
     bool is_for(Timing when, Event change, const Assigned& assigned) const;
@@ -83,6 +86,9 @@ class ProgramTriggers {
   void run_by(Routines* routines) { routines_ = routines; }
   /// Again after temporary objects have changed. `enabled`: false hides all triggers.
   void use_schema(const Schema& schema, bool has_temporary, bool enabled);
+  /// Has the next use_schema() keep the triggers of ENABLE REPLICA and ALWAYS where it hides the others.
+  void act_as_replica(bool on) { as_replica_ = on; }
+  bool acts_as_replica() const { return as_replica_; }
   bool any() const { return !known_->stored.empty() || !known_->temporary.empty(); }
   /// Makes a DELETE fire only the table's TRUNCATE triggers, until it is called with nullopt.
   void truncate(std::optional<Truncation> truncation) { truncation_ = std::move(truncation); }
@@ -129,9 +135,8 @@ class ProgramTriggers {
   struct Known {
     Known() = default;
     /// `db`: the connection with the temporary objects; `own`: its triggers.
-    Known(const Schema& schema, Routines& routines, sqlite3* db = nullptr, std::span<const Trigger> own = {});
-    /// False: it is no program.
-    static bool add_program(const Trigger& trigger, Routines& routines, Sets& sets);
+    Known(const Schema& schema, Routines& routines, sqlite3* db = nullptr, std::span<const Trigger> own = {},
+          bool as_replica = false);
     void add_bodies(const Schema& schema, const std::vector<const Trigger*>& bodies, sqlite3* db);
 
     Sets stored, temporary;
@@ -141,6 +146,7 @@ class ProgramTriggers {
   SqlResult<bool> applies(const TriggerSet::One& one, Change& change);
   SqlResult<bool> fire(const TriggerSet::One& one, Change& change, const Transitions* transitions = nullptr);
   SqlResult<bool> fire_before(Change& change);
+  SqlResult<bool> fire_before_insert(Change& change);
   SqlResult<bool> changes_partition(Change& change);
   SqlResult<void> test_conditions(Change& change);
   SqlResult<void> queue_tested(Change change);
@@ -149,6 +155,7 @@ class ProgramTriggers {
 
   sqlite3* db_;
   Routines* routines_ = nullptr;
+  bool as_replica_ = false;
   std::optional<Truncation> truncation_;
   std::shared_ptr<const Known> known_ = std::make_shared<const Known>();
   Statement statement_;

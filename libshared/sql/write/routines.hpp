@@ -78,6 +78,8 @@ class Routines {
   virtual SqlResult<bool> applies(const Firing& firing) = 0;
   /// Whether the new row of an UPDATE belongs to another partition than the old one. The trigger is any one for rows.
   virtual SqlResult<bool> changes_partition(const Firing&) { return false; }
+  /// Returns the id of the innermost partition that a row of the trigger's table belongs to; zero: none.
+  virtual SqlResult<uint64_t> partition_of(const Trigger&, std::span<const Value> /*row*/) { return 0; }
   /// Runs the trigger without regard to WHEN. False: a BEFORE or INSTEAD OF trigger skips the row.
   virtual SqlResult<bool> fire(const Firing& firing) = 0;
   /// With the arguments of pg_call().

@@ -308,6 +308,11 @@ std::string RowChange::delete_text() const {
 }
 
 std::string RowChange::returning_query(std::span<const Value> row) const {
+  if (late_returning.empty()) {  // for a row that a rule has returned, which has no rowid
+    RowChange plain = *this;
+    plain.late_returning = returning, plain.rowid.clear();
+    return plain.returning_query(row);
+  }
   return fmt::format("{}SELECT {} FROM {} AS {}", with, late_returning, row_source(*this, row, parameters), quote_name(relation));
 }
 

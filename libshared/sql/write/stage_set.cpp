@@ -14,6 +14,7 @@
 #include "sql/schema_text/create_text.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 #include "sql/write/pieces.hpp"
 #include "sql/write/typed_values.hpp"
 
@@ -66,15 +67,22 @@ std::string claimed_value(const Table& table, const Column& column) {
   return "coalesce(" + value + ", " + (column.affinity == Affinity::text ? "CAST(" + fallback + " AS TEXT)" : fallback) + ")";
 }
 
+/// It names every column, because in an UPDATE SQLite skips a CHECK whose columns stay as they are.
+std::string guard_of_exceptions(const Table& table) {
+  std::string out = "CASE WHEN " + std::string{check_waiver_function} + "(" + std::to_string(table.id) + ") THEN 1";
+  for (const Column& column : table.columns) out.append(" WHEN 0 THEN ").append(quote_name(column.name));
+  return out.append(" WHEN ").append(internal::live_function).append("() = 1 THEN ");
+}
+
 /// A stored row may fail such a CHECK by now, and paging it in would skip it.
-std::string with_guarded_checks(sqlite3* db, const Schema& schema, std::string create) {
+std::string with_guarded_checks(sqlite3* db, const Schema& schema, const Table& stored, std::string create) {
   const ParsedStatement s = parse_statement(create);
   VolatileCalls calls{db, schema, s};
   Edits edits{create};
   for (const TableDescriptor table = TableDescriptor::decode(s, element_list(s)); const auto& check : table.checks) {
     const TokenSpan whole{check.condition.first - 1, check.condition.last + 1};
-    if (!calls_routine(s.cut(whole)) && !calls.in(whole)) continue;
-    edits.insert(s.tokens[whole.first].end(), std::string{check_guard});
+    if (!check.has_exceptions && !calls_routine(s.cut(whole)) && !calls.in(whole)) continue;
+    edits.insert(s.tokens[whole.first].end(), check.has_exceptions ? guard_of_exceptions(stored) : std::string{check_guard});
     edits.insert(s.tokens[whole.last - 1].offset, std::string{check_guard_end});
   }
   return edits.apply();
@@ -133,7 +141,7 @@ Result<Stage*> StageSet::stage_of(uint64_t table_id) {
                                              .rowid_is_shadowed = table.has_rowid() && rowid_name(table).empty()});
   for (const auto& sql : table.stage_sql) {
     std::string text = with_converted_defaults(table, runnable_sql(table, table_text_ ? table_text_(table, sql) : sql));
-    if (auto made = run_with_library(db_, with_guarded_checks(db_, *schema_, std::move(text))); !made)
+    if (auto made = run_with_library(db_, with_guarded_checks(db_, *schema_, table, std::move(text))); !made)
       return std::unexpected(made.error());
   }
   if (schema_->beyond != nullptr && schema_->beyond->tables.contains(table_id)) {
@@ -203,6 +211,7 @@ Result<void> StageSet::prepare(const std::string& table_or_view, bool claims) {
 
 Result<void> StageSet::create_triggers(const std::string& table_or_view, std::vector<std::string>& writes) {
   for (const Trigger* trigger : triggers_ ? schema_->triggers_of(table_or_view) : std::vector<const Trigger*>{}) {
+    if (descriptor_of(*trigger).is_around_view || !fires_in(descriptor_of(*trigger).marks.state, false)) continue;
     if ((programs_.runs(*trigger) || programs_.has_bodies(table_or_view)) && schema_->find_object(table_or_view) == nullptr)
       continue;
     const std::string sql = with_volatile_marks(db_, *schema_, with_typed_body(runnable_sql(*trigger), *schema_));

@@ -69,10 +69,12 @@ Result<void> Temporary::use(const std::vector<std::string>& savepoints) {
   return {};
 }
 
-std::string Temporary::text_of(std::string_view table) const {
+std::string Temporary::text_of(std::string_view table) const { return parts_of(table, "table") + parts_of(table, "index"); }
+
+std::string Temporary::parts_of(std::string_view table, std::string_view type) const {
   const auto query = Query::prepare(db_, "SELECT sql FROM temp.sqlite_schema WHERE tbl_name = ?1 COLLATE NOCASE AND "
-                                         "type IN ('table', 'index') AND sql IS NOT NULL ORDER BY type DESC, rowid");
-  if (query) query->bind(1, table);
+                                         "type = ?2 AND sql IS NOT NULL ORDER BY rowid");
+  if (query) query->bind(1, table), query->bind(2, type);
   std::string out;
   while (query && query->step() == SQLITE_ROW) out += query->text(0) + "\n;";
   return out;
@@ -81,7 +83,7 @@ std::string Temporary::text_of(std::string_view table) const {
 std::string Temporary::text_of_view(std::string_view view) const {
   const auto query = Query::prepare(db_, "SELECT sql FROM temp.sqlite_schema WHERE name = ?1 COLLATE NOCASE AND type = 'view'");
   if (query) query->bind(1, view);
-  return query && query->step() == SQLITE_ROW ? query->text(0) : "";
+  return query && query->step() == SQLITE_ROW ? query->text(0) + "\n;" + parts_of(view, "trigger") : "";
 }
 
 bool Temporary::has_view() const {

@@ -46,6 +46,8 @@ class Temporary {
   Result<bool> roll_back_to(std::string_view name);
   /// The table's CREATE TABLE and each CREATE INDEX, as a script; empty: there is no such table.
   std::string text_of(std::string_view table) const;
+  /// The same of only the "table", or of each "index" or "trigger".
+  std::string parts_of(std::string_view table, std::string_view type) const;
   /// Empty: there is no such view.
   std::string text_of_view(std::string_view view) const;
   bool has_view() const;
@@ -57,6 +59,7 @@ class Temporary {
   void note_made(const std::string& newest);
   /// The table that the last CREATE TABLE has made, if any, has no rows from the end of this transaction on, nor from that of any later one.
   void empty_at_commit();
+  bool is_emptied_at_commit(const std::string& table) const { return emptied_.contains(table); }
   /// Those go, before the commit. No trigger runs.
   Result<void> empty_tables();
   /// The session's transaction is over. True: as above.

@@ -45,6 +45,26 @@ void replace_raise(const ParsedStatement& s, size_t i, Edits& edits) {
     edits.replace(s.tokens[i + 4].offset, s.tokens[i + 4].end(), quote_text(s.name(i + 4)));
 }
 
+/// Returns the SELECT of a step that holds the RETURNING of the change before it; nullptr: it is another step.
+const SyntaxNode* returning_select(const ParsedStatement& s, TokenSpan step) {
+  for (const SyntaxNode& node : s.tree().nodes())
+    if (node.is(NodeKind::select) && node.span.first == step.first && node.child(NodeKind::from) != nullptr &&
+        s.cut({step.last - 3, step.last}) == rule_returning_guard)
+      return &node;
+  return nullptr;
+}
+
+/// Makes that SELECT's list a clause of the change, where SQLite knows no alias. Returns the end of the list.
+size_t join_returning(const ParsedStatement& s, const SyntaxNode& select, const std::string& table, Edits& edits) {
+  const TokenSpan list = select[0].span;
+  const std::string label = s.name(select.child(NodeKind::from)->span.last - 1);
+  edits.replace(s.tokens[select.span.first - 1].offset, s.tokens[select.span.first].end(), " RETURNING ");
+  for (const SyntaxNode& node : s.tree().nodes())
+    if (const size_t at = qualifier_of(node); at >= list.first && at < list.last && same_name(s.name(at), label))
+      edits.replace(s.tokens[at].offset, s.tokens[at + 1].end(), node.is(NodeKind::star) ? "" : quote_name(table).append("."));
+  return list.last;
+}
+
 }  // namespace
 
 TriggerBody::TriggerBody(const Trigger& trigger, const Schema& schema, const std::function<bool(const std::string&)>& is_hidden) {
@@ -81,8 +101,14 @@ TriggerBody::TriggerBody(const Trigger& trigger, const Schema& schema, const std
     condition->kind = StatementKind::select;
     condition->rest.insert(0, "SELECT 1 WHERE ");
   }
-  for (const TokenSpan span : head.body)
-    if (!sets_new_values(s, span)) steps.push_back(step_of(span, parse_head(s, span)));
+  for (size_t i = 0; i < head.body.size(); ++i) {
+    TokenSpan span = head.body[i];
+    if (sets_new_values(s, span)) continue;
+    const Head statement = parse_head(s, span);
+    const SyntaxNode* const returned = replaces && i + 1 < head.body.size() ? returning_select(s, head.body[i + 1]) : nullptr;
+    if (returned != nullptr) span.last = join_returning(s, *returned, statement.dml.table, edits), ++i;
+    steps.emplace_back(step_of(span, statement)).returns = returned != nullptr;
+  }
 }
 
 std::set<std::string> relations_with_bodies(const Schema& schema, const std::set<std::string>& with_programs,
@@ -91,6 +117,7 @@ std::set<std::string> relations_with_bodies(const Schema& schema, const std::set
   const auto may_be_one = [](const Trigger* trigger) { return is_rule(*trigger) || calls_routine(trigger->sql); };
   if (bodies.empty() || (with_programs.empty() && std::ranges::none_of(bodies, may_be_one))) return out;
   std::multimap<std::string, std::string> writers;  // by what they change: the relations of these triggers
+  std::map<std::string, bool> first_rule_is_also;   // by relation
   for (const Trigger* const trigger : bodies) {
     const ParsedStatement s = parse_statement(trigger->sql);
     const TriggerHead head = parse_trigger(s);
@@ -99,6 +126,8 @@ std::set<std::string> relations_with_bodies(const Schema& schema, const std::set
     // SQLite never sees the rows of a view that has a program.
     const bool shares_view = with_programs.contains(host) && !head.instead_of.empty();
     if (shares_view || effects_of(s, s.all()).calls_volatile_routine || replaces_change(*trigger, s, head)) out.insert(host);
+    // SQLite would skip the ALSO rules for a row that an INSTEAD rule takes.
+    if (is_rule(*trigger) && first_rule_is_also.emplace(host, head.is_after).first->second != head.is_after) out.insert(host);
   }
   std::multimap<std::string, std::string> parents;  // by the child that their changes act on
   for (const ForeignKey& key : foreign_keys(schema))

@@ -19,6 +19,9 @@ struct Trigger;
 /// The first argument of "$raise"(), which stands for RAISE().
 enum class Raise : uint8_t { abort, ignore, fail, rollback };
 
+/// SQLite allows no RETURNING in a trigger. So that of a rule is stored behind its change, as SELECT list FROM table WHERE <this>.
+constexpr std::string_view rule_returning_guard = "'returning' IS NULL";
+
 struct TriggerBody {
   /// OLD.column or NEW.column.
   struct Field {
@@ -30,6 +33,7 @@ struct TriggerBody {
     std::string verb;           // of INSERT and UPDATE, with its conflict clause; otherwise empty
     std::string rest;           // behind that
     std::vector<Field> fields;  // of its parameters
+    bool returns = false;       // the rows for the RETURNING of the statement that a rule replaces
   };
 
   /// `is_hidden`: a temporary table has the name of this stored one.

@@ -27,6 +27,7 @@ struct TriggerEvent {
   int64_t old_rowid = -1, new_rowid = -1;
   std::vector<size_t> skipped = {};  // the places of the AFTER triggers whose WHEN is false
   size_t deferred_place = 0;         // the place of the one trigger that a deferred event waits for
+  uint64_t partition = 0;            // of a whole statement: as in its StatementOptions
 
   bool is_statement() const { return old_row.empty() && new_row.empty(); }
   /// About what it takes in memory.

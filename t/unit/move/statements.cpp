@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "move/batch.hpp"
+#include "move/refused_rows.hpp"
 #include "move/steps.hpp"
 #include "unit/move/examples.hpp"
 
@@ -21,7 +22,8 @@ TEST_CASE("a batch deletes the rows that were there, then inserts those that rem
   REQUIRE(statements.size() == 2);
   CHECK(statements[0].sql == R"(DELETE FROM public.item WHERE "id" IN ('1', '4'))");
   CHECK(statements[0].rows == 2);
-  CHECK(statements[1].input == "2\tb\\t\\\\\n4\t\\N\n");
+  CHECK(statements[1].input == std::vector<Row>{{"2", "b\t\\"}, {"4", std::nullopt}});
+  CHECK(copy_line({"b\t\\", std::nullopt}) == "b\\t\\\\\t\\N\n");
   CHECK(batch.take().empty());
 }
 
@@ -33,7 +35,7 @@ TEST_CASE("equal rows of a table without a key are counted") {
   const auto statements = batch.take();
   REQUIRE(statements.size() == 2);
   CHECK(statements[0].sql.ends_with(R"(WHERE "id"::text IS NULL AND "name"::text = '"''"'::json::text LIMIT 2))"));
-  CHECK(statements[1].input == "1\t2\n1\t2\n1\t2\n");
+  CHECK(statements[1].input == std::vector<Row>(3, Row{"1", "2"}));
 }
 
 TEST_CASE("a batch and its statements are bounded") {
@@ -60,6 +62,37 @@ TEST_CASE("primary keys and references to them come before the rows, and other r
         "1 CREATE TABLE t (a text DEFAULT ';')\n1 ALTER TABLE t ADD PRIMARY KEY (a)\n"
         "1 ALTER TABLE t ADD FOREIGN KEY (a) REFERENCES t (a)\n2 CREATE INDEX ON t (a)\n"
         "3 ALTER TABLE t ADD FOREIGN KEY (a) REFERENCES u (a)\n3 nonsense\n");
+}
+
+TEST_CASE("constraints wait for the rows that finish copies, with their comments (MV9)") {
+  std::string stages;
+  for (const Step& step :
+       steps_of_dump("",
+                     "ALTER TABLE s.late ADD PRIMARY KEY (a); ALTER TABLE s.t ADD CHECK (a > 0) NOT VALID;"
+                     "ALTER TABLE s.late ADD CHECK (a > 0) NOT VALID; ALTER TABLE s.t ADD FOREIGN KEY (a) REFERENCES s.late (a);"
+                     "COMMENT ON CONSTRAINT k ON s.t IS ''; ALTER TABLE s.late ADD FOREIGN KEY (a) REFERENCES s.t (a);"
+                     "ALTER TABLE s.t ENABLE ALWAYS TRIGGER g;",
+                     {std::vector<std::string>{"s", "late"}}))
+    stages += std::to_string(static_cast<int>(step.stage));
+  CHECK(stages == "1235555");
+}
+
+TEST_CASE("a later change replaces a refused row (MV10)") {
+  RefusedRows refused;
+  refused.add(item, {"1", "large"}, "no");
+  for (int i = 0; i < 2; ++i) refused.add(keyless, {"1", "2"}, "never");
+  CHECK(refused.describe() == R"(the row of table public.item with "id" = '1', and 2 more: no)");
+  Change other{&item, Row{"2"}, std::nullopt}, update{&item, Row{"1"}, Row{"3", std::nullopt}, {1}},
+      removal{&keyless, Row{"1", "2"}, std::nullopt};
+  for (Change* const change : {&other, &update, &removal}) refused.absorb(*change);
+  CHECK(other.identity.has_value());
+  CHECK(!update.identity);
+  CHECK(*update.row == Row{"3", "large"});
+  CHECK(!removal.identity);
+  refused.clear(item);
+  CHECK(!refused.empty());
+  refused.clear(keyless);
+  CHECK(refused.empty());
 }
 
 TEST_CASE("a message shows no password") {

@@ -341,6 +341,27 @@ TEST_CASE("COPY out") {
   CHECK(talk.sql("COPY (SELECT b FROM t WHERE a > $$1$$) TO STDOUT CSV HEADER") == "H\nd b\nd \nd \"say \"\"hi\"\", you\"\nc\nC COPY 2\nZ I\n");
 }
 
+TEST_CASE("COPY with WHERE, HEADER MATCH, forced columns, generated columns, changes and views") {
+  Talk talk;
+  talk.sql("CREATE TABLE t (a int NOT NULL, b text, c text, g int GENERATED ALWAYS AS (a * 2) STORED)");
+  const auto copy = [&](const std::string& sql, const std::string& rows) {
+    CHECK(talk.sql(sql) == "G\n");
+    return talk.ask(message('d', rows) + message('c'));
+  };
+  const std::string load = "COPY t FROM STDIN (FORMAT csv, HEADER match, FORCE_NOT_NULL (b), FORCE_NULL (c)) WHERE t.a > 9";
+  CHECK(copy(load, "a,c,b\n").starts_with("E 22P04"));
+  CHECK(copy(load, "a,b,c\n10,,\"\"\n9,x,x\n,x,x\n") == "C COPY 1\nZ I\n");
+  CHECK(talk.sql("COPY t TO STDOUT") == "H\nd 10\t\t\\N\nc\nC COPY 1\nZ I\n");
+  CHECK(talk.sql("COPY t (a) TO STDOUT CSV FORCE QUOTE b").starts_with("E 42P10"));
+  CHECK(talk.sql("COPY (DELETE FROM t RETURNING g, c) TO STDOUT CSV FORCE QUOTE *") == "H\nd \"20\",\nc\nC COPY 1\nZ I\n");
+  talk.sql("CREATE VIEW v AS SELECT a, true AS flag FROM t");
+  CHECK(talk.sql("COPY v FROM STDIN").starts_with("E 42809"));
+  talk.sql("CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO t VALUES (NEW.a, NEW.flag); RETURN NEW; END'");
+  talk.sql("CREATE TRIGGER f INSTEAD OF INSERT ON v FOR EACH ROW EXECUTE FUNCTION f()");
+  CHECK(copy("COPY v FROM STDIN", "3\tyes\n") == "C COPY 1\nZ I\n");
+  CHECK(has(talk.sql("SELECT b, g FROM t"), "D true|6\nC SELECT 1"));
+}
+
 TEST_CASE("what pgbench -i says") {
   Talk talk;
   CHECK(talk.sql("drop table if exists a, b") ==
@@ -639,7 +660,7 @@ TEST_CASE("regular expressions, and what they replace") {
             "D a<1>b22|a-b-|b|.a.b.\n"));
   CHECK(has(talk.sql("SELECT substring('nextval(''a_seq'')' from '''(.+)'''), substring('abc' from 'b'), substring('abc' from 'x')"), "D a_seq|b|NULL\n"));
   CHECK(has(talk.sql(R"(SELECT regexp_replace('a-b.c]d', '[\-\]\.]', '', 'g'), regexp_replace(E'a\nb\tc', '[\n\t]', '', 'g'), 'ab cd' ~ '\mcd\M', 'abcd' ~ '\ycd', 'a\' ~ '\\$')"), "D abcd|abc|t|f|t\n"));
-  for (const std::string_view refused : {"'(a)\\1'", "'a(?=b)'", "'(?x)a'"}) CHECK(has(talk.sql("SELECT regexp_replace('aab', " + std::string{refused} + ", '')"), "not supported"));
+  for (const std::string_view refused : {"'(?b)a'", "'[[.space.]]'"}) CHECK(has(talk.sql("SELECT regexp_replace('aab', " + std::string{refused} + ", '')"), "not supported"));
 }
 
 TEST_CASE("catalogs know CHECKs and foreign keys") {

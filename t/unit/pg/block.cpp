@@ -77,7 +77,7 @@ TEST_CASE("what fails in DO is taken back: all of it, or a block that has a hand
   CHECK(said(talk, "BEGIN INSERT INTO t VALUES (4); RAISE EXCEPTION 'no %', 4 USING ERRCODE = 'check_violation'; END") ==
         "E 23514 no 4");
   CHECK(said(talk, "BEGIN RAISE unique_violation; EXCEPTION WHEN not_null_violation THEN NULL; END").starts_with("E 23505"));
-  CHECK(said(talk, "BEGIN COMMIT; END").starts_with("E 0A000 COMMIT and ROLLBACK are not supported"));
+  CHECK(said(talk, "BEGIN COMMIT; END") == said(talk, "BEGIN END"));
   CHECK(said(talk, "BEGIN CREATE FUNCTION ends() RETURNS void LANGUAGE plpgsql AS 'BEGIN COMMIT; END'; PERFORM ends(); END")
             .starts_with("E 2D000"));
   CHECK(said(talk, "DECLARE n int; BEGIN SELECT id INTO STRICT n FROM t; END").starts_with("E P0003"));

@@ -134,7 +134,7 @@ TEST_CASE("information_schema knows views, functions, triggers, domains and who 
   CHECK(does(talk, "CREATE FUNCTION g() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END'"));
   CHECK(does(talk,
              "CREATE TRIGGER tr BEFORE insert OR update of p ON t FOR EACH ROW WHEN (new.id is null) EXECUTE FUNCTION g('x')"));
-  CHECK(rows(talk, "SELECT table_name, is_updatable FROM information_schema.views") == "w|NO");
+  CHECK(rows(talk, "SELECT table_name, is_updatable FROM information_schema.views") == "w|YES");
   CHECK(rows(talk, "SELECT table_name FROM information_schema.view_table_usage") == "t");
   CHECK(rows(talk, "SELECT routine_name, data_type, external_language FROM information_schema.routines ORDER BY 1") ==
         "f|integer|SQL g|trigger|PLPGSQL");

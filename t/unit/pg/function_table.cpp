@@ -36,7 +36,7 @@ TEST_CASE("each line of the table of functions has a body, for every number of a
   REQUIRE(add_functions(db, &environment));
   REQUIRE(add_access_functions(db, &environment));
   for (const queries::Signature& line : queries::signatures()) {
-    if (of_sessions.contains(line.name)) continue;
+    if (of_sessions.contains(line.name) || line.is_refused()) continue;
     for (size_t count = line.required; count <= line.takes.size(); ++count) {
       std::string query = "SELECT 1";
       for (size_t at = 0; at < line.sql.size();) {

@@ -41,7 +41,7 @@ TEST_CASE("a partition has just its rows, and a row that fits none is refused") 
   CHECK(rows(talk, "DELETE FROM jan RETURNING id") == "1");
   CHECK(does(talk, "UPDATE log SET day = '2024-01-09' WHERE id = 2"));
   CHECK(rows(talk, "SELECT id, what FROM jan") == "2|y");
-  CHECK(fails_with(talk, "SELECT * FROM ONLY log", "0A000"));
+  CHECK(rows(talk, "SELECT count(*) FROM ONLY log") == "0");
   CHECK(does(talk, "ALTER TABLE log RENAME day TO at"));
   CHECK(fails_with(talk, "ALTER TABLE log DROP at", "42P16"));
   CHECK(rows(talk,
@@ -71,9 +71,11 @@ TEST_CASE("bounds of partitions do not overlap, and the default partition has th
              "CREATE SCHEMA s; CREATE TABLE s.l (k text) PARTITION BY LIST (k);"
              "CREATE TABLE s.n PARTITION OF s.l FOR VALUES IN (NULL, 'it''s'); INSERT INTO s.l VALUES (NULL), ('it''s')"));
   CHECK(rows(talk, "SELECT * FROM m2 ORDER BY a") == "2|10 10|99");
+  CHECK(fails_with(talk, "SELECT ctid FROM m2", "0A000"));
+  CHECK(fails_with(talk, "SELECT a FROM m2 FOR UPDATE SKIP LOCKED", "0A000"));
   CHECK(fails_with(talk, "INSERT INTO m VALUES (3, NULL)", "23514"));
   CHECK(fails_with(talk, "INSERT INTO s.l VALUES ('b')", "23514"));
-  CHECK(fails_with(talk, "CREATE TABLE h (a int) PARTITION BY HASH (a)", "0A000"));
+  CHECK(fails_with(talk, "CREATE TABLE h (a jsonb) PARTITION BY HASH (a)", "0A000"));
   CHECK(fails_with(talk, "CREATE TABLE h (a int) PARTITION BY LIST (b)", "42703"));
   CHECK(does(talk, "DROP SCHEMA s CASCADE; DROP TABLE m, m1, log"));
   CHECK(rows(talk, "SELECT count(*) FROM sqlite_schema") == "0");
@@ -104,7 +106,7 @@ TEST_CASE("a partition takes its rows, indexes and checks with it, and fires no 
   CHECK(fails_with(talk, "INSERT INTO log VALUES (1, '2024-01-02')", "23514"));
 }
 
-TEST_CASE("a table is attached if it fits, with foreign keys that all partitions share") {
+TEST_CASE("a table is attached if it fits, with its foreign keys") {
   Talk talk;
   CHECK(does(talk,
              "CREATE TABLE queue (name text PRIMARY KEY); INSERT INTO queue VALUES ('a');"
@@ -118,10 +120,9 @@ TEST_CASE("a table is attached if it fits, with foreign keys that all partitions
   CHECK(fails_with(talk, "INSERT INTO job VALUES ('b', 1)", "23503"));
   const std::string attach = "ALTER TABLE job ATTACH PARTITION c FOR VALUES IN ('c')";
   CHECK(does(talk, "CREATE TABLE c (LIKE job)"));
-  CHECK(fails_with(talk, attach, "0A000"));
   CHECK(does(talk, "ALTER TABLE c ADD FOREIGN KEY (name) REFERENCES queue; INSERT INTO c VALUES ('a', 2)"));
   CHECK(fails_with(talk, attach, "23514"));
-  CHECK(fails_with(talk, "DELETE FROM c; " + attach, "25001"));
+  CHECK(does(talk, "BEGIN; DELETE FROM c; " + attach + "; ROLLBACK"));
   CHECK(does(talk, "ALTER TABLE c ADD more int; DELETE FROM c"));
   CHECK(fails_with(talk, attach, "42804"));
 }

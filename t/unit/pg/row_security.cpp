@@ -74,10 +74,10 @@ TEST_CASE("SE13: a view has its owner's policies also within a superuser's view"
   CHECK(rows(notes, "SET ROLE ada; SELECT * FROM around") == "1");
 }
 
-TEST_CASE("SE13: a definition is refused rather than shown some of the rows") {
+TEST_CASE("SE13: a definition sees all rows, also under FORCE ROW LEVEL SECURITY") {
   Notes notes;
   REQUIRE(does(notes, "SET ROLE boss; ALTER TABLE note FORCE ROW LEVEL SECURITY"));
-  CHECK(notes.refuses("ALTER TABLE note ADD CHECK (id < 2)"));
+  CHECK(rows(notes, "ALTER TABLE note ADD CHECK (id < 2)").starts_with("E 23514"));
   (void)notes.sql("ALTER TABLE note ADD number serial");
   (void)notes.sql("ALTER TABLE note ALTER id TYPE text");
   CHECK(rows(notes, "RESET ROLE; SELECT count(*) FROM note") == "2");

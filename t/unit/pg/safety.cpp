@@ -125,8 +125,8 @@ TEST_CASE("timeouts") {
   talk.sql("ROLLBACK");
   CHECK(says(talk.sql("SET statement_timeout = 'soon'"), "E 22023"));
   CHECK(says(talk.sql("SET statement_timeout = 90000; SHOW statement_timeout"), "D 90s\n"));
-  CHECK(says(talk.sql("SET DateStyle = German"), "E 0A000"));
-  CHECK(says(talk.sql("SET IntervalStyle = sql_standard"), "E 0A000"));
+  CHECK(says(talk.sql("SET transform_null_equals = on"), "E 0A000"));
+  CHECK(says(talk.sql("SET array_nulls = off"), "E 0A000"));
 }
 
 TEST_CASE("what columns make of values") {

@@ -55,6 +55,15 @@ TEST_CASE("script: an error has its SQLSTATE and fields, whatever its message qu
 TEST_CASE("script: arrays of regclass and its like") { run_script("object-arrays"); }
 TEST_CASE("script: a row that changes its partition fires the triggers of DELETE and INSERT") { run_script("moved-rows"); }
 TEST_CASE("script: roles and rights in transactions, and what an owner lacks (SE19)") { run_script("roles"); }
+TEST_CASE("script: partitions that are nested, by hash, by expressions or temporary") { run_script("partitions"); }
+TEST_CASE("script: triggers, rights and policies of partitions, and triggers around views") { run_script("partition-triggers"); }
+TEST_CASE("script: named arguments, records from JSON, paths, multiranges and lexemes") { run_script("built-ins"); }
+TEST_CASE("script: scalars: patterns, zones, styles, settings, numbers and addresses") { run_script("scalars"); }
+TEST_CASE("script: changes of views: CHECK OPTION, ON CONFLICT, DEFAULTs and rules") { run_script("view-changes"); }
+TEST_CASE("script: changes of views have the owner's rights, and barriers hide rows (SE14)") { run_script("view-rights"); }
+TEST_CASE("script: a locale, and collations of users") { run_script("collations"); }
+TEST_CASE("script: cursors go backwards, and name rows to change") { run_script("cursors"); }
+TEST_CASE("script: CREATE OPERATOR") { run_script("operators"); }
 TEST_CASE("script: CREATE AGGREGATE") { run_script("aggregates"); }
 TEST_CASE("script: GRANT and REVOKE of EXECUTE") { run_script("execute"); }
 TEST_CASE("script: what depends on functions, domains, row types, sequences and partitions") { run_script("dependents"); }
@@ -129,12 +138,10 @@ TEST_CASE("crypt refuses a salt that would hold up the gateway") {
     CHECK(outcome_of(talk, "SELECT crypt('x', gen_salt(" + kind + "))") == "ERROR 54000");
 }
 
-TEST_CASE("a column of an unknown type keeps its values, and ddb.strict refuses a locale that would be ignored") {
+TEST_CASE("a column of an unknown type keeps its values") {
   Talk talk;
   REQUIRE(does(talk, "CREATE TABLE t (a postal_code, b fingerprint, c tinyint); INSERT INTO t VALUES ('007', '1e3', '07')"));
   CHECK(rows(talk, "SELECT * FROM t") == "007|1e3|7");
-  REQUIRE(does(talk, "SET ddb.strict = on"));
-  CHECK(talk.sql("CREATE DATABASE d LOCALE 'en_US.UTF-8'").contains("E 0A000 a database with the locale"));
 }
 
 TEST_CASE("every rowid has a ctid that finds its row, and is still a number if asked") {
@@ -193,3 +200,9 @@ TEST_CASE("script: a word in a stored definition means what its place says") { r
 TEST_CASE("script: a name that spells a keyword begins no clause") { run_script("clause-words"); }
 TEST_CASE("script: a name that spells a keyword or a relation is neither, in SQLite's dialect") { run_script("dialect-words"); }
 TEST_CASE("script: domains, defaults and serial keys are lenient without ddb.strict") { run_script("lenient"); }
+TEST_CASE("script: MERGE") { run_script("merge"); }
+TEST_CASE("script: recursions, frames, samples, parts of values and xmin") { run_script("query-forms"); }
+TEST_CASE("script: each statement of the grammar has PostgreSQL's tag, or is refused by name") { run_script("statements"); }
+TEST_CASE("script: ALTER of temporary tables, and temporary sequences") { run_script("temporaries"); }
+TEST_CASE("script: COMMIT in procedures, and BEGIN ATOMIC") { run_script("procedures"); }
+TEST_CASE("script: NOT VALID, tables of types, and changes of sequences") { run_script("table-forms"); }

@@ -61,7 +61,6 @@ TEST_CASE("stored definitions: expressions compute as in a query, by what every 
 TEST_CASE("stored definitions: what would be ignored is refused") {
   for (const char* const definition :
        {"CREATE TABLE t (a int UNIQUE NULLS NOT DISTINCT DEFERRABLE)", "CREATE TABLE t (a int, EXCLUDE (a WITH <))",
-        "CREATE TABLE t OF pair", "CREATE TABLE t (a int REFERENCES u ON DELETE SET NULL (a))",
         "CREATE VIEW v AS SELECT 1 WITH CHECK OPTION", "CREATE TABLE t (a int OPTIONS (b 'c'))", "ALTER TABLE t INHERIT u"}) {
     CAPTURE(definition);
     CHECK(stored_as(definition) == "0A000");

@@ -88,14 +88,12 @@ TEST_CASE("text search: what is missing is named") {
   REQUIRE(does(talk, "CREATE TABLE t (body text, data jsonb, v tsvector)"));
   CHECK(rows(talk, "SELECT to_tsvector('czech', 'domy')").contains("text search configuration \"czech\" does not exist"));
   CHECK(rows(talk, "SET default_text_search_config = czech").starts_with("E 22023"));
-  CHECK(rows(talk, "SELECT to_tsvector(data) FROM t").contains("function to_tsvector(jsonb) does not exist"));
-  CHECK(rows(talk, "SELECT v < v FROM t").contains("operator does not exist: tsvector < tsvector"));
-  CHECK(rows(talk, "SELECT body <% 'a' FROM t").contains("operator does not exist: text <% unknown"));
+  CHECK(rows(talk, "SELECT v < v FROM t").starts_with("E 0A000 the order of tsvector"));
   CHECK(rows(talk, "SELECT v FROM t ORDER BY v").starts_with("E 0A000"));
-  CHECK(rows(talk, "SELECT ts_rewrite('a', 'a', 'b')").contains("ts_rewrite"));
+  CHECK(rows(talk, "SELECT ts_debug('a')").starts_with("E 0A000 function ts_debug"));
   CHECK(rows(talk, "CREATE TEXT SEARCH CONFIGURATION mine (COPY = english)").starts_with("E 0A000 CREATE TEXT SEARCH"));
   CHECK(rows(talk, "CREATE INDEX ON t USING gin (to_tsvector(body))").starts_with("E 42P17"));
-  CHECK(rows(talk, "CREATE INDEX ON t USING gin (to_tsvector('english', data))").starts_with("E 0A000 to_tsvector() of JSON"));
+  CHECK(rows(talk, "CREATE INDEX ON t USING gin (to_tsvector(data))").starts_with("E 42P17"));
 }
 
 TEST_CASE("text search: large texts and queries are answered or refused") {

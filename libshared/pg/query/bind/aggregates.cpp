@@ -7,8 +7,10 @@
 
 #include "pg/query/bind/calls.hpp"
 #include "pg/query/bind/conversions.hpp"
+#include "pg/query/bind/hypothetical.hpp"
 #include "pg/query/bind/ordering.hpp"
 #include "pg/query/bind/overloads.hpp"
+#include "pg/query/bind/range_frames.hpp"
 #include "pg/query/bind/windows.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/correlation.hpp"
@@ -18,19 +20,6 @@ namespace ddb::pg::queries {
 
 namespace {
 
-/// An aggregate belongs to the innermost query whose columns it reads.
-void count_in_owner(Value& aggregate, Scope& scope) {
-  const std::set<SourceId> read = scope.outer == nullptr ? std::set<SourceId>{} : sources_read(aggregate);
-  for (Scope* level = &scope; level != nullptr; level = level->outer) {
-    const auto own = std::ranges::find_if(read, [&](const SourceId& id) { return level->source_with(id) != nullptr; });
-    if (own == read.end()) continue;
-    if (level != &scope) aggregate.source = *own;
-    ++level->aggregates;
-    return;
-  }
-  ++scope.aggregates;
-}
-
 /// `order`: the call's ORDER BY or WITHIN GROUP.
 Value with_bound_clauses(Binder& binder, const Node& node, Scope& scope, Value function, std::vector<SortKey> order) {
   (void)node["agg_star"];
@@ -38,7 +27,7 @@ Value with_bound_clauses(Binder& binder, const Node& node, Scope& scope, Value f
   if (const Node& filter = node["agg_filter"]) clauses.filter = bind_condition(binder, filter, scope);
   if (const Node& over = node["over"]) {
     clauses.window = bind_window(binder, over, scope);
-    return with_clauses(std::move(function), std::move(clauses));
+    return over_window(binder, std::move(function), std::move(clauses));
   }
   Effects within = function.effects;
   for (const SortKey& key : clauses.order) within |= key.value.effects;
@@ -51,15 +40,39 @@ Value with_bound_clauses(Binder& binder, const Node& node, Scope& scope, Value f
   return out;
 }
 
+Value bind_hypothetical(Binder& binder, const Node& node, Scope& scope, const std::vector<Value>& given,
+                        std::vector<SortKey> order) {
+  Clauses clauses{.order = std::move(order)};
+  if (const Node& filter = node["agg_filter"]) clauses.filter = bind_condition(binder, filter, scope);
+  Value rows = with_clauses({}, clauses);
+  count_in_owner(rows, scope);
+  // The arguments are compared with each row, where a key has its value even in the sets that lack it.
+  if (!rows.source.empty() || (scope.has_sets && is_correlated(tuple(given))))
+    unsupported(fmt::format("{}() WITHIN GROUP of an outer query, or of a key of grouping sets,", function_name(node)),
+                node.offset());
+  return hypothetical_rank(binder, function_name(node), given, clauses, node.offset());
+}
+
 }  // namespace
+
+void count_in_owner(Value& aggregate, Scope& scope) {
+  const std::set<SourceId> read = scope.outer == nullptr ? std::set<SourceId>{} : sources_read(aggregate);
+  for (Scope* level = &scope; level != nullptr; level = level->outer) {
+    const auto own = std::ranges::find_if(read, [&](const SourceId& id) { return level->source_with(id) != nullptr; });
+    if (own == read.end()) continue;
+    if (level != &scope) aggregate.source = *own;
+    ++level->aggregates;
+    return;
+  }
+  ++scope.aggregates;
+}
 
 Value bind_aggregate(Binder& binder, const Node& node, Scope& scope) {
   const std::string_view name = function_name(node);
   const bool within = bool{node["agg_within_group"]}, ranks = name == "rank" || name == "dense_rank" || name == "percent_rank";
   std::vector<Value> given = bind_arguments(binder, node, scope);
   std::vector<SortKey> order = bind_sort_keys(binder, node["agg_order"], scope);
-  if (within && (ranks || name == "cume_dist"))
-    unsupported(fmt::format("{}() WITHIN GROUP", name), node.offset(), "count the rows that come before the value");
+  if (within && is_hypothetical(name)) return bind_hypothetical(binder, node, scope, given, std::move(order));
   if (within != (name == "percentile_cont" || name == "percentile_disc" || name == "mode"))
     stop("42809", fmt::format("WITHIN GROUP does not go with {}", name), node.offset());
   if (within) given.push_back(order.front().value);

@@ -5,9 +5,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "pg/query/bind/changed_relation.hpp"
-#include "pg/query/bind/containers.hpp"
 #include "pg/query/bind/conversions.hpp"
+#include "pg/query/bind/partial_values.hpp"
 #include "pg/query/bind/results.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/type/namespaces.hpp"
@@ -56,6 +57,12 @@ std::optional<Value> bind_assigned(Binder& binder, const Node& given, Scope& sco
 
 Kind stored_kind(const sql::Table& table, const sql::Column& column) { return kind_of(declaration_of(table, column), true); }
 
+const sql::Column& first_stored_column(const sql::Table& table) {
+  const auto found = std::ranges::find(table.columns, sql::Generated::no, &sql::Column::generated);
+  DDB_ASSERT(found != table.columns.end());  // SQLite requires one
+  return *found;
+}
+
 Value value_for(Binder& binder, Value value, const sql::Table& table, const sql::Column& column) {
   const Kind kind = stored_kind(table, column);
   // These can only be checked when the statement runs.
@@ -89,20 +96,26 @@ std::vector<Assignment> bind_assignments(Binder& binder, const Node& list, const
     if (given["source"]) given.skip();  // each column has a copy of the whole row
     if (sql::identity_of(column) == sql::Identity::always && (value || is_query))
       stop("428C9", fmt::format("column \"{}\" can only be updated to DEFAULT", column.name));
-    if (is_query) continue;
+    if (is_query || (!value && column.generated != sql::Generated::no)) continue;
+    if (!value && list.at(i)["indirection"]) stop("0A000", "cannot set a part of a value to DEFAULT", given.offset());
     std::vector<std::string> names{column.name};
     const auto earlier = std::ranges::find(out, names, &Assignment::columns);
     if (const Node& subscripts = list.at(i)["indirection"]; subscripts && value) {
       const Value before =
           earlier != out.end() ? earlier->value : column_value(table.name, column.name, stored_kind(table, column));
-      value = with_element(binder, subscripts, before, *std::move(value), scope);
+      value = with_part(binder, subscripts, before, *std::move(value), scope);
     }
     if (earlier != out.end()) out.erase(earlier);
-    // A view has no DEFAULT, and only an INSERT falls back on its table's.
+    if (const Value* const own = value ? nullptr : view_default(scope, column)) value = *own;
+    // Only an INSERT into a view falls back on the DEFAULT of its table.
     out.push_back({std::move(names), value ? value_for(binder, *std::move(value), table, column)
                                      : scope.sources.front().is_view
                                          ? null_value()
                                          : default_for(table, column, Change::Verb::update, given.offset())});
+  }
+  if (list && out.empty()) {  // it sets only generated columns, which any UPDATE computes
+    const std::string& name = first_stored_column(table).name;
+    out.push_back({{name}, column_value(table.name, name, {.type = dynamic})});
   }
   return out;
 }

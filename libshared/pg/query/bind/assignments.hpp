@@ -9,6 +9,8 @@
 namespace ddb::pg::queries {
 
 Kind stored_kind(const sql::Table& table, const sql::Column& column);
+/// Returns the first column that is not generated.
+const sql::Column& first_stored_column(const sql::Table& table);
 /// Converts a value for its column. 42804.
 Value value_for(Binder& binder, Value value, const sql::Table& table, const sql::Column& column);
 /// Binds DEFAULT where the column cannot be left out. 0A000 for a generated column.

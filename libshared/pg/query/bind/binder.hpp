@@ -13,6 +13,7 @@
 #include "pg/query/tree/aliases.hpp"
 #include "pg/query/tree/complexity.hpp"
 #include "pg/query/tree/select.hpp"
+#include "sql/schema_text/view_path.hpp"
 
 namespace ddb::pg::queries {
 
@@ -40,8 +41,10 @@ class Binder {
   std::set<std::string> common_ids;          // of all parts, in lower case
   std::vector<std::string> inlining;         // the functions whose bodies are being bound
   std::map<size_t, std::string> stars;       // as Written has them
+  sql::ViewPaths view_paths;                 // of the views that it changes
   int32_t held = 0;                          // calls of once() that are under way
   bool returns_inserted = false;             // it binds the RETURNING of an INSERT, which has xmax
+  bool has_row_version = false;              // the statement reads the xmin of a table
 
  protected:
   /// `size`: of the statement's text, in bytes.

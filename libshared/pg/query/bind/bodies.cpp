@@ -57,6 +57,7 @@ class BodyReader {
     else
       for (const std::string_view name : called_names(text)) out_.calls.emplace_back(name);  // SQLite's dialect
     for (auto& [offset, name] : std::exchange(calls_, {})) out_.calls.push_back(std::move(name));
+    out_.may_commit |= tree && (tree->root().is("TransactionStmt") || tree->root().is("DoStmt"));
     out_.is_opaque |= !tree || tree->root().is("DoStmt") || tree->root().is("ExecuteStmt");
   }
 
@@ -83,7 +84,7 @@ std::shared_ptr<const BodyFacts> facts_of_body(const Callee& callee) {
 }  // namespace
 
 BodyEffects& BodyEffects::operator|=(const BodyEffects& other) {
-  defines |= other.defines, is_opaque |= other.is_opaque, uses_sequence |= other.uses_sequence;
+  defines |= other.defines, is_opaque |= other.is_opaque, uses_sequence |= other.uses_sequence, may_commit |= other.may_commit;
   relations.insert(other.relations.begin(), other.relations.end());
   return *this;
 }

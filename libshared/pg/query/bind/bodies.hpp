@@ -14,6 +14,7 @@ struct BodyEffects {
   bool defines = false;    // it has a definition, or a literal that is one
   bool is_opaque = false;  // it has EXECUTE, or SQLite's dialect, and so may do anything
   bool uses_sequence = false;
+  bool may_commit = false;               // it has COMMIT, ROLLBACK or DO
   std::set<std::string> relations = {};  // without their schemas, in lower case
 
   BodyEffects& operator|=(const BodyEffects& other);

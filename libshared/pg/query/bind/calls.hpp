@@ -14,6 +14,12 @@ namespace ddb::pg::queries {
 std::string_view function_name(const Node& call);
 /// Returns the role of the built-in functions that a FuncCall may mean.
 Role role_of(const Node& call);
+/// True if VARIADIC stands before an array whose elements the call does not list.
+bool passes_array(const Node& call);
+/// True for json_populate_record() and its like, whose results have yet to be checked against their domains.
+bool populates_record(std::string_view function);
+/// 0A000 or 42804 unless their first argument is a record whose fields are known.
+void check_populated(std::span<const Value> given, size_t offset);
 /// Binds the arguments of a built-in function, without converting them.
 std::vector<Value> bind_arguments(Binder& binder, const Node& call, Scope& scope);
 /// Binds a function that has rules of its own. nullopt: it is none of those, and the table decides.

@@ -9,9 +9,13 @@
 #include "pg/parse/dialect_marks.hpp"
 #include "pg/query/bind/assignments.hpp"
 #include "pg/query/bind/changed_relation.hpp"
+#include "pg/query/bind/changed_views.hpp"
 #include "pg/query/bind/containers.hpp"
 #include "pg/query/bind/conversions.hpp"
+#include "pg/query/bind/cursor_rows.hpp"
 #include "pg/query/bind/ordering.hpp"
+#include "pg/query/bind/partial_values.hpp"
+#include "pg/query/bind/partitions.hpp"
 #include "pg/query/bind/results.hpp"
 #include "pg/query/bind/sources.hpp"
 #include "pg/query/bind/upsert.hpp"
@@ -57,18 +61,22 @@ Value inserted_value(Binder& binder, const Node& insert, Value value, const sql:
   return call("coalesce", value.kind, {value, call("raise_error", dynamic, {message, "23502"})});
 }
 
-/// `count`: of the values in a row.
+bool names_parts(const Node& names) {
+  return std::ranges::any_of(names, [](const Node& one) { return bool{one["indirection"]}; });
+}
+
+/// Returns the column of each value. `insert`: an INSERT, or such an action of a MERGE. `count`: of the values in a row.
 InsertedColumns inserted_columns(const Node& insert, const sql::Table& table, size_t count, const Scope& scope) {
-  const Node& names = insert["cols"];
+  const bool merges = insert.is("MergeWhenClause");
+  const Node& names = insert[merges ? "targetList" : "cols"];
   InsertedColumns out;
   for (const Node& target : names) out.push_back(&changed_column(table, target, scope));
-  if (std::set(out.begin(), out.end()).size() < out.size()) {
-    if (std::ranges::any_of(names, [](const Node& one) { return bool{one["indirection"]}; }))
-      unsupported("INSERT into several parts of a column", names.at(0).offset(), "give the whole value");
-    stop("42701", "a column is specified more than once", names.at(0).offset());
-  }
+  if (std::set(out.begin(), out.end()).size() < out.size())
+    for (size_t i = 0; i < out.size(); ++i)
+      if (!names.at(i)["indirection"] && std::ranges::count(out, out[i]) > 1)
+        stop("42701", "a column is specified more than once", names.at(0).offset());
   // Without names, the values of SQLite's own dumps leave generated columns out.
-  const bool has_default = std::ranges::any_of(insert["selectStmt"]["valuesLists"].at(0), is_default);
+  const bool has_default = merges || std::ranges::any_of(insert["selectStmt"]["valuesLists"].at(0), is_default);
   for (const Column& shown : scope.sources.front().columns) {
     if (names || out.size() == count) break;
     const sql::Column& column = column_behind(shown, table);
@@ -77,6 +85,64 @@ InsertedColumns inserted_columns(const Node& insert, const sql::Table& table, si
   if (count > out.size()) stop("42601", "INSERT has more expressions than target columns", insert["relation"].offset());
   if (count < out.size()) stop("42601", "INSERT has more target columns than expressions", insert["relation"].offset());
   return out;
+}
+
+/// Binds one list of VALUES, and expands its stars. DEFAULT is a bare node of Op::column_default.
+std::vector<Value> bind_given_row(Binder& binder, const Node& list, Scope& scope) {
+  if (std::ranges::none_of(list, is_default)) return bind_expanded(binder, list, scope);
+  std::vector<Value> out;
+  for (const Node& item : list) {
+    if (ends_with_star(item)) unsupported("* beside DEFAULT", item.offset(), "leave that column out");
+    out.push_back(is_default(item) ? Value{.op = Op::column_default, .offset = item.offset()} : binder.expression(item, scope));
+  }
+  return out;
+}
+
+/// Returns one value for each column that the row gives whole or in parts, and at least one. Sets Change::columns to those.
+std::vector<Value> assembled_row(Binder& binder, const Node& insert, std::vector<Value> given, Change& change,
+                                 const Scope& changed) {
+  const sql::Table& table = *change.table;
+  const Node& names = insert[insert.is("MergeWhenClause") ? "targetList" : "cols"];
+  Scope scope{.outer = changed.outer};
+  std::vector<std::pair<const sql::Column*, Value>> row;
+  for (size_t i = 0; const sql::Column* const column : inserted_columns(insert, table, given.size(), changed)) {
+    const Node& steps = names.at(i)["indirection"];
+    Value& value = given[i++];
+    if (value.op == Op::column_default && steps) stop("0A000", "cannot set a part of a value to DEFAULT", value.offset);
+    if (value.op == Op::column_default && column->generated != sql::Generated::no) continue;
+    const auto known = std::ranges::find(row, column, &decltype(row)::value_type::first);
+    Value& whole = known != row.end() ? known->second : row.emplace_back(column, null_value(stored_kind(table, *column))).second;
+    whole = steps ? with_part(binder, steps, whole, std::move(value), scope) : std::move(value);
+  }
+  if (row.empty()) row.emplace_back(&first_stored_column(table), Value{.op = Op::column_default});
+  std::vector<Value> out;
+  change.columns.clear();
+  for (auto& [column, value] : row) {
+    change.columns.push_back(column->name);
+    if (const Value* const own = value.op == Op::column_default ? view_default(changed, *column) : nullptr) value = *own;
+    out.push_back(value.op == Op::column_default ? default_for(table, *column, Change::Verb::insert, value.offset)
+                                                 : inserted_value(binder, insert, std::move(value), table, *column));
+  }
+  return out;
+}
+
+/// `scope`: in which the lists were bound.
+void set_inserted_lists(Change& change, Select rows, const Scope& scope) {
+  if (scope.aggregates > 0) stop("42803", "aggregate functions are not allowed in VALUES");
+  const bool expands = std::ranges::any_of(rows.rows.front(), [](const Value& one) { return one.has(Trait::row_call); });
+  change.rows = shared(expands ? select_of(rows.rows.front()) : std::move(rows));
+}
+
+/// For lists whose items are not one for each column.
+void bind_assembled_values(Binder& binder, const Node& insert, Change& change, const Scope& changed) {
+  const Node& lists = insert["selectStmt"]["valuesLists"];
+  Scope scope{.outer = changed.outer, .takes_rows = lists.size() == 1};
+  Select rows{.shape = Select::Shape::values};
+  for (const Node& list : lists) {
+    rows.rows.push_back(assembled_row(binder, insert, bind_given_row(binder, list, scope), change, changed));
+    if (rows.rows.back().size() != rows.rows.front().size()) stop("42601", "VALUES lists must all be the same length");
+  }
+  set_inserted_lists(change, std::move(rows), scope);
 }
 
 /// True if a literal needs no conversion for a column of this kind, as most in a long INSERT.
@@ -90,6 +156,11 @@ bool is_stored_as_written(const Node& item, const Kind& kind) {
 void bind_inserted_values(Binder& binder, const Node& insert, Change& change, const Scope& changed) {
   const sql::Table& table = *change.table;
   const Node& lists = insert["selectStmt"]["valuesLists"];
+  const auto has_record = [](const Node& list) {
+    return std::ranges::any_of(list, [](const Node& item) { return !item.is("A_Const") && ends_with_star(item); });
+  };
+  if (names_parts(insert["cols"]) || std::ranges::any_of(lists, has_record))
+    return bind_assembled_values(binder, insert, change, changed);
   const InsertedColumns columns = inserted_columns(insert, table, lists.at(0).size(), changed);
   for (const Node& list : lists)
     if (list.size() != columns.size()) stop("42601", "VALUES lists must all be the same length", list.at(0).offset());
@@ -104,31 +175,35 @@ void bind_inserted_values(Binder& binder, const Node& insert, Change& change, co
   std::vector<Kind> plain_kinds(columns.size());  // of the columns that take any value of their type
   for (const size_t place : kept)
     if (!binder.in_definition && sql::identity_of(*columns[place]) == sql::Identity::none)
-      if (!insert["cols"].at(place)["indirection"]) plain_kinds[place] = stored_kind(table, *columns[place]);
+      plain_kinds[place] = stored_kind(table, *columns[place]);
   const auto bind_item = [&](const Node& item, size_t place) {
     if (const Kind& kind = plain_kinds[place]; is_stored_as_written(item, kind))
       return (is_integer(kind.type) ? number_constant : text_constant)(std::string{item.at(0).text()}, kind.type);
     const sql::Column& column = *columns[place];
+    if (const Value* const own = is_default(item) ? view_default(changed, column) : nullptr)
+      return value_for(binder, *own, table, column);
     if (is_default(item)) return default_for(table, column, Change::Verb::insert, item.offset());
-    Value value = binder.expression(item, scope);
-    if (const Node& subscripts = insert["cols"].at(place)["indirection"])
-      value = with_element(binder, subscripts, null_value(stored_kind(table, column)), std::move(value), scope);
-    return inserted_value(binder, insert, std::move(value), table, column);
+    return inserted_value(binder, insert, binder.expression(item, scope), table, column);
   };
   Select rows{.shape = Select::Shape::values};
   for (const Node& list : lists) {
     rows.rows.emplace_back().reserve(kept.size());
     for (const size_t place : kept) rows.rows.back().push_back(bind_item(list.at(place), place));
   }
-  if (scope.aggregates > 0) stop("42803", "aggregate functions are not allowed in VALUES");
-  const bool expands = std::ranges::any_of(rows.rows.front(), [](const Value& one) { return one.has(Trait::row_call); });
-  change.rows = shared(expands ? select_of(rows.rows.front()) : std::move(rows));
+  set_inserted_lists(change, std::move(rows), scope);
 }
 
 void bind_inserted_query(Binder& binder, const Node& insert, Change& change, const Scope& changed) {
   Select rows = binder.query(insert["selectStmt"], changed.outer);
   const InsertedColumns columns = inserted_columns(insert, *change.table, rows.targets.size(), changed);
-  if (columns.empty()) unsupported("INSERT of a query without columns", insert["relation"].offset());
+  if (columns.empty() || names_parts(insert["cols"])) {
+    rows = wrapped(binder, std::move(rows));
+    std::vector<Value> given;
+    for (Target& target : rows.targets) given.push_back(std::move(target.value));
+    rows.targets = select_of(assembled_row(binder, insert, std::move(given), change, changed)).targets;
+    change.rows = shared(std::move(rows));
+    return;
+  }
   edit(binder, rows, [&](Value value, size_t place) {
     return inserted_value(binder, insert, std::move(value), *change.table, *columns[place]);
   });
@@ -167,6 +242,10 @@ void bind_returning(Binder& binder, const Node& node, Select& select, Scope& sco
 
 }  // namespace
 
+std::vector<Value> bind_merged_row(Binder& binder, const Node& action, Change& change, const Scope& changed) {
+  return assembled_row(binder, action, bind_given_row(binder, action["values"], *changed.outer), change, changed);
+}
+
 Select bind_change(Binder& binder, const Node& node, Scope* outer) {
   const bool inserts = node.is("InsertStmt"), updates = node.is("UpdateStmt");
   if (!inserts && !updates && !node.is("DeleteStmt"))
@@ -175,11 +254,14 @@ Select bind_change(Binder& binder, const Node& node, Scope* outer) {
   change->verb = inserts ? Change::Verb::insert : updates ? Change::Verb::update : Change::Verb::erase;
   Select out{.shape = Select::Shape::change, .change = change};
   Scope scope{.outer = outer};
-  out.where = bind_changed_relation(binder, node["relation"], *change, scope);
+  const ChangedViews views = bind_changed_relation(binder, node["relation"], *change, scope);
   bind_with(binder, node["withClause"], outer);
-  if (inserts) out.where.reset();
-  else out.from = bind_from(binder, node[updates ? "fromClause" : "usingClause"], scope);
-  if (const Node& where = node["whereClause"]) add_condition(out.where, bind_condition(binder, where, scope));
+  if (!inserts) out.from = bind_from(binder, node[updates ? "fromClause" : "usingClause"], scope);
+  if (const Node& where = node["whereClause"])
+    add_condition(out.where, where.is("CurrentOfExpr") ? bind_current_of(binder, node, *change, scope)
+                                                       : bind_condition(binder, where, scope));
+  if (!inserts && !scope.sources.front().is_view && means_no_rows(node["relation"], change->table.get()))
+    add_condition(out.where, truth_constant(false));
   bind_change_limit(binder, node, out, scope);
   if (inserts) bind_insert(binder, node, *change, scope);
   if (updates) change->assignments = bind_assignments(binder, node["targetList"], *change->table, scope);
@@ -188,6 +270,7 @@ Select bind_change(Binder& binder, const Node& node, Scope* outer) {
   walk(out, {.value = [&](const Value& value) { return has_window |= value.has(Trait::window), false; },
              .select = [&](const Select& one) { return &one == &out; }});
   if (scope.aggregates > 0 || has_window) stop("42803", "aggregate and window functions are not allowed here");
+  apply_views(binder, views, scope.sources.front(), *change, out);
   return out;
 }
 

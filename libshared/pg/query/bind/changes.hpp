@@ -7,5 +7,7 @@ namespace ddb::pg::queries {
 
 /// Leaves the parts of its WITH in Binder::commons. Other modules reach it through Binder::query().
 Select bind_change(Binder& binder, const Node& node, Scope* outer);
+/// Binds the INSERT of a MERGE: sets Change::columns, and returns their values. `changed`: has the table, within the scope of the source.
+std::vector<Value> bind_merged_row(Binder& binder, const Node& action, Change& change, const Scope& changed);
 
 }  // namespace ddb::pg::queries

@@ -18,7 +18,8 @@ bool compare_as_sqlite(Binder& binder, Value& left, Value& right, bool equality)
     return !equality && is_time(moment.type()) && literal.form == Form::untyped && literal.literal.size() == 7 &&
            literal.literal[4] == '-';
   };
-  const auto is_text_for = [](const Value& text, const Value& other) {
+  const auto is_text_for = [&](const Value& text, const Value& other) {
+    if (binder.context.strict && is_number(other.type()) && other.type() != oid::oid) return false;
     const bool converts = text.form != Form::computed || other.form == Form::column;  // by the affinity of a column
     if (is_json(text.type())) return converts && is_number(other.type());
     return is_string(text.type()) && (converts || (!is_number(other.type()) && other.type() != oid::boolean));
@@ -48,6 +49,15 @@ void compare_fields(Binder& binder, Value& left, Value& right, bool equality) {
   left = completed(std::move(left)), right = completed(std::move(right));
 }
 
+/// True for two composite types whose fields have the same types, and so the same texts.
+bool are_like_rows(const Kind& a, const Kind& b) {
+  const auto field_type = [](const NamedKind& field) {
+    return std::tie(field.kind.type, field.kind.modifier, field.kind.collation);
+  };
+  return is_composite(a.type) && is_composite(b.type) && a.fields && b.fields &&
+         std::ranges::equal(*a.fields, *b.fields, {}, field_type, field_type);
+}
+
 /// Releases have taken the first one.
 void check_collations(const Binder& binder, const Kind& first, const Value& second) {
   if (binder.context.strict && first.explicit_collation && second.kind.explicit_collation &&
@@ -60,7 +70,7 @@ void check_collations(const Binder& binder, const Kind& first, const Value& seco
 void compare(Binder& binder, Value& left, Value& right, bool equality) {
   if (left.form == Form::row && right.form == Form::row) return compare_fields(binder, left, right, equality);
   if (is_geometric(left.type()) || is_geometric(right.type()))  // PostgreSQL compares some, by area or length
-    stop("42883", "operator does not exist: geometric values cannot be compared; use ~= or area()", left.offset);
+    unsupported("a comparison of geometric values", left.offset, "use ~= or area()");
   if (binder.context.is_loose() && (equality || (!is_enumeration(left.type()) && !is_enumeration(right.type())))) {
     left = as_literal_of(binder, std::move(left), right.type()), right = as_literal_of(binder, std::move(right), left.type());
     return;
@@ -78,9 +88,12 @@ void compare(Binder& binder, Value& left, Value& right, bool equality) {
   if (right.type() == oid::unknown) right = convert(binder, std::move(right), left.type());
   if (is_number(left.type()) && is_number(right.type())) return;
   const bool two_jsons = left.type() != right.type() && is_json(left.type()) && is_json(right.type());
-  const auto type = two_jsons ? oid::jsonb : shared_type(left.type(), right.type());
-  const bool has_order = type && (!is_record(*type) || record_fields(binder.context.schema, left.kind)) &&
-                         *type != oid::tsvector && *type != oid::tsquery;
+  const auto type = two_jsons                              ? oid::jsonb
+                    : are_like_rows(left.kind, right.kind) ? oid::record
+                                                           : shared_type(left.type(), right.type());
+  const bool has_order = type && (!is_record(*type) || record_fields(binder.context.schema, left.kind));
+  if (!equality && (type == oid::tsvector || type == oid::tsquery))
+    unsupported("the order of " + words_of(*type), left.offset, "compare their texts");
   if (!type || (!equality && !has_order))
     stop("42883",
          fmt::format("operator does not exist: {} {} {}", words_of(left.type()), equality ? "=" : "<", words_of(right.type())),
@@ -116,7 +129,7 @@ Kind common(Binder& binder, std::span<const Value> values, bool strictly) {
     if (!type && is_json(out.type) && is_json(value.type())) type = oid::jsonb;
     if (!type && is_array(out.type) && is_array(value.type()) && (out.type == oid::text_array || value.type() == oid::text_array))
       type = oid::text_array;
-    if (!type && mixes) type = dynamic;  // TY3
+    if (!type && mixes && !(binder.context.strict && is_number(out.type) != is_number(value.type()))) type = dynamic;  // TY3
     if (!type)
       stop("42804", fmt::format("types {} and {} cannot be matched", words_of(out.type), words_of(value.type())), value.offset);
     out.type = *type;

@@ -47,24 +47,22 @@ Value array_of_inner_arrays(Binder& binder, std::vector<Value> items, const Kind
   return node(Op::array, {.type = domain_array_type(inner.type), .nullable = false, .domain = inner.domain}, std::move(items));
 }
 
-Value bind_subscript(Binder& binder, Value value, const Node& indices, Scope& scope, bool last) {
-  const Node& index = indices["uidx"];
-  const uint32_t type = value.type();
-  if (type == oid::jsonb && !indices["is_slice"])
-    return resolve_implied(binder, "subscript", {value, binder.expression(index, scope)});
-  if ((type == oid::hstore || type == oid::point || type == oid::name) && !indices["is_slice"])
-    return resolve_implied(binder, "subscript",
-                           {value, bind_as(binder, type == oid::hstore ? oid::text : oid::int4, index, scope)});
+Value as_subscripted_array(Binder& binder, Value value) {
   if (value.type() == dynamic || is_string(value.type())) value = convert(binder, std::move(value), oid::text_array);
   if (!is_array(value.type())) stop("42804", fmt::format("cannot subscript type {}", words_of(value.type())), value.offset);
-  if (!indices["is_slice"]) {
-    const Value part = resolve_implied(binder, last ? "element" : "inner_array", {value, bind_index(binder, index, scope)});
-    const auto inner = last ? inner_array_kind(binder.context.schema, value.kind) : std::nullopt;
-    return inner ? with_kind(convert(binder, part, inner->type), *inner) : part;
-  }
-  return resolve_implied(
-      binder, "slice",
-      {value, bind_index(binder, indices["lidx"], scope, INT32_MIN), bind_index(binder, index, scope, INT32_MAX)});
+  return value;
+}
+
+Value bind_subscript(Binder& binder, Value value, const Node& index, Scope& scope, bool last) {
+  const uint32_t type = value.type();
+  if (type == oid::jsonb) return resolve_implied(binder, "subscript", {value, binder.expression(index, scope)});
+  if (type == oid::hstore || type == oid::point || type == oid::name)
+    return resolve_implied(binder, "subscript",
+                           {value, bind_as(binder, type == oid::hstore ? oid::text : oid::int4, index, scope)});
+  value = as_subscripted_array(binder, std::move(value));
+  const Value part = resolve_implied(binder, last ? "element" : "inner_array", {value, bind_index(binder, index, scope)});
+  const auto inner = last ? inner_array_kind(binder.context.schema, value.kind) : std::nullopt;
+  return inner ? with_kind(convert(binder, part, inner->type), *inner) : part;
 }
 
 }  // namespace
@@ -84,13 +82,21 @@ Value record_field(const sql::Schema& schema, const Value& record, std::string_v
   stop("42703", fmt::format("column \"{}\" not found in data type {}", name, words_of(record.type())), record.offset);
 }
 
+bool ends_with_star(const Node& item) {
+  return item.peek("fields").back().is("A_Star") || item.peek("indirection").back().is("A_Star");
+}
+
+void check_element_type(const Value& element) {
+  if (element.type() == oid::int2vector || element.type() == oid::oidvector)
+    unsupported("an array of " + words_of(element.type()), element.offset, "cast the elements to text");
+}
+
 std::vector<Value> bind_expanded(Binder& binder, const Node& list, Scope& scope) {
   std::vector<Value> out;
   for (const Node& item : list) {
     Value value = binder.expression(item, scope);
-    const auto fields = item["fields"].back().is("A_Star") && is_record(value.type())
-                            ? record_fields(binder.context.schema, value.kind)
-                            : nullptr;
+    const auto fields =
+        ends_with_star(item) && is_record(value.type()) ? record_fields(binder.context.schema, value.kind) : nullptr;
     for (size_t i = 0; fields && i < fields->size(); ++i) out.push_back(record_field(binder.context.schema, value, i));
     if (!fields) out.push_back(std::move(value));
   }
@@ -119,6 +125,7 @@ Value populated(Binder& binder, const Value& record, const Value& pairs) {
 
 Value array_of(Binder& binder, std::vector<Value> items, const Kind* wanted) {
   if (items.empty() && wanted == nullptr) return untyped_constant("{}");
+  for (const Value& item : items) check_element_type(item);
   const bool nested = std::ranges::any_of(items, [](const Value& item) { return is_array(item.type()); });
   const Kind kind = wanted == nullptr ? common(binder, items)
                     : nested          ? *wanted
@@ -152,35 +159,33 @@ Value bind_indirection(Binder& binder, const Node& node, Scope& scope) {
     if (steps.at(i).is("String") && binder.context.resolutions != nullptr)
       binder.context.resolutions->fields[&steps.at(i)] = value.type();
     if (steps.at(i).is("String")) value = record_field(binder.context.schema, value, steps.at(i).text());
-    if (steps.at(i).is("A_Indices"))
-      value = bind_subscript(binder, std::move(value), steps.at(i), scope, !steps.at(i + 1).is("A_Indices"));
-    if (steps.at(i)["is_slice"] && steps.size() > 1 && (steps.at(i + 1).is("A_Indices") || steps.at(i - 1).is("A_Indices")))
-      unsupported("a slice in several dimensions", node["arg"].offset());
+    if (const auto subscripts = leading_subscripts(std::span{steps.begin(), steps.end()}.subspan(i)); has_slice(subscripts)) {
+      std::vector<Value> arguments = bind_slice_bounds(binder, subscripts, scope);
+      arguments.insert(arguments.begin(), as_subscripted_array(binder, value));
+      value = resolve_implied(binder, "slice", arguments);
+      i += subscripts.size() - 1;
+    } else if (!subscripts.empty()) {
+      value = bind_subscript(binder, std::move(value), steps.at(i)["uidx"], scope, subscripts.size() == 1);
+    }
   }
   return value;
 }
 
-Value with_element(Binder& binder, const Node& subscripts, Value whole, Value element, Scope& scope) {
-  const Node& subscript = subscripts.at(0);
-  if (whole.type() == oid::jsonb &&
-      std::ranges::all_of(subscripts, [](const Node& one) { return one["uidx"] && !one["is_slice"]; })) {
-    std::vector<Value> keys;
-    for (const Node& one : subscripts) keys.push_back(resolved(binder, binder.expression(one["uidx"], scope)));
-    const char* const empty = is_integer(keys.front().type()) ? "[]" : "{}";
-    return resolve_implied(
-        binder, "with_member",
-        {whole, empty, node(Op::array, {.type = oid::text_array}, keys), convert(binder, element, oid::jsonb)});
+std::span<const Node> leading_subscripts(std::span<const Node> steps) {
+  return {steps.begin(), std::ranges::find_if(steps, [](const Node& one) { return !one.is("A_Indices"); })};
+}
+
+bool has_slice(std::span<const Node> subscripts) {
+  return std::ranges::any_of(subscripts, [](const Node& one) { return bool{one["is_slice"]}; });
+}
+
+std::vector<Value> bind_slice_bounds(Binder& binder, std::span<const Node> subscripts, Scope& scope) {
+  std::vector<Value> out;
+  for (const Node& one : subscripts) {
+    out.push_back(bind_index(binder, one["lidx"], scope, one["is_slice"] ? INT32_MIN : 1));
+    out.push_back(bind_index(binder, one["uidx"], scope, INT32_MAX));
   }
-  if (whole.type() == oid::hstore && subscripts.size() == 1 && !subscript["is_slice"])
-    return resolve_implied(binder, "with_pair",
-                           {whole, bind_as(binder, oid::text, subscript["uidx"], scope), convert(binder, element, oid::text)});
-  if (subscripts.size() != 1 || !subscript["uidx"] || !is_array(whole.type()))
-    unsupported("assignment to this part of a value", element.offset, "assign the whole value");
-  const Value last = bind_index(binder, subscript["uidx"], scope);
-  if (!subscript["is_slice"])
-    return resolve_implied(binder, "with_element", {whole, last, convert(binder, element, element_kind(whole.kind).type)});
-  return resolve_implied(binder, "with_slice",
-                         {whole, bind_index(binder, subscript["lidx"], scope), last, convert(binder, element, whole.type())});
+  return out;
 }
 
 Value bind_cast(Binder& binder, const Node& node, Scope& scope) {
@@ -190,12 +195,16 @@ Value bind_cast(Binder& binder, const Node& node, Scope& scope) {
     return resolve(binder, "round", {bind_as(binder, oid::numeric, given, scope), integer_constant(scale.number())},
                    node.offset());
   }
+  if (node["typeName"]["names"].back().text() == "unknown" && (given["sval"] || given["isnull"]))
+    return node["typeName"].skip(), binder.expression(given, scope);
   const Kind type = named_type(binder.context, node["typeName"]);
   if (given.is("A_ArrayExpr") && is_array(type.type) && type.type != oid::regtype_array)
     return bind_array(binder, given, scope, &type);
   const bool of_bits = given["bsval"] && (is_bits(type.type) || is_integer(type.type));
   Value value =
       of_bits ? convert(binder, text_constant(std::string{given["bsval"].text()}), oid::bit) : binder.expression(given, scope);
+  if (type.type == regproc && is_integer(value.type()) && node["typeName"]["names"].back().text() == "regprocedure")
+    return resolve_implied(binder, "regprocedure", {value});
   if (type.type == regclass && value.form == Form::untyped) value = text_constant(binder.context.stored_text(value.literal));
   if (type.type == oid::regtype && value.form == Form::untyped &&
       made_type(binder.context.schema, NameResolver{binder.context.schema, binder.context.path}.type("", value.literal)))

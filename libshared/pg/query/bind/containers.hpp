@@ -11,6 +11,10 @@ namespace ddb::pg::queries {
 /// 42703 if there is no such field.
 Value record_field(const sql::Schema& schema, const Value& record, std::string_view name);
 Value record_field(const sql::Schema& schema, const Value& record, size_t place);
+/// True for `t.*` and `(r).*`.
+bool ends_with_star(const Node& item);
+/// 0A000: there are no arrays of its type.
+void check_element_type(const Value& element);
 /// Binds each item of the list. A `t.*` stands for its columns.
 std::vector<Value> bind_expanded(Binder& binder, const Node& list, Scope& scope);
 /// ROW(parts)
@@ -25,8 +29,11 @@ Value array_of(Binder& binder, std::vector<Value> items, const Kind* wanted = nu
 Value bind_array(Binder& binder, const Node& node, Scope& scope, const Kind* wanted = nullptr);
 /// Binds subscripts and fields. A star at the end leaves the record as it is.
 Value bind_indirection(Binder& binder, const Node& node, Scope& scope);
-/// Returns the array or document as `SET whole[subscripts] = element` leaves it.
-Value with_element(Binder& binder, const Node& subscripts, Value whole, Value element, Scope& scope);
+/// Returns the steps of an indirection up to its first field.
+std::span<const Node> leading_subscripts(std::span<const Node> steps);
+bool has_slice(std::span<const Node> subscripts);
+/// Returns the lower and the upper bound of each. An omitted one is the least or the greatest integer.
+std::vector<Value> bind_slice_bounds(Binder& binder, std::span<const Node> subscripts, Scope& scope);
 /// Binds a TypeCast to a type that is no domain.
 Value bind_cast(Binder& binder, const Node& node, Scope& scope);
 

@@ -4,6 +4,7 @@
 #include "pg/type/name_resolver.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/schema_text/sequence_text.hpp"
 
 namespace ddb::pg::queries {
 
@@ -23,6 +24,9 @@ std::string Context::stored_text(std::string_view text) const {
   if (!qualified && s.tokens.size() != 1) return std::string{text};
   const std::string name = s.name(s.tokens.size() - 1);
   const std::string found = stored_name(qualified ? s.name(0) : "", text.ends_with('"') ? name : sql::to_lower(name));
+  if (const sql::Table* const own = schema.find_table(found);
+      own != nullptr && own->id >= temporary_ids && sql::Sequence::of(*own))
+    return sql::quote_name(found);
   if (found != name && stored_name("", found) != found) return bound_name(schema, found);  // regclass would search the path again
   const std::string_view space = place_of(schema, found).schema;
   return (space == "public" && !sql::is_twin(found)) || space == temporary_schema ? std::string{text} : sql::quote_name(found);

@@ -8,6 +8,7 @@
 #include "pg/query/bind/resolutions.hpp"
 #include "pg/query/tree/constants.hpp"
 #include "pg/query/tree/functions.hpp"
+#include "pg/query/tree/missing_names.hpp"
 #include "pg/query/tree/walk.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/datetime.hpp"
@@ -15,6 +16,7 @@
 #include "pg/type/enumeration.hpp"
 #include "pg/type/interval.hpp"
 #include "pg/type/name_resolver.hpp"
+#include "pg/type/numbers.hpp"
 #include "pg/type/values.hpp"
 
 namespace ddb::pg::queries {
@@ -38,6 +40,7 @@ bool has_cast(uint32_t from, uint32_t to) {
   const auto has_number = [](uint32_t one) { return one == regproc || one == oid::regconfig; };
   if (from == dynamic || to == dynamic || is_string(from) || is_string(to) || has_lenient_cast(from, to)) return true;
   if (both(is_number) || both(is_array) || both(is_record) || both(is_whole) || both(is_bits) || both(is_json)) return true;
+  if (multirange_of(from) == to) return true;
   if (both(is_time)) return is_assignable(from, to);
   if (is_integer(from)) return has_number(to);
   if (has_number(from) || is_bits(from)) return is_integer(to);
@@ -45,6 +48,7 @@ bool has_cast(uint32_t from, uint32_t to) {
     case oid::boolean: return is_number(to);
     case oid::jsonb: return is_number(to) || to == oid::boolean;
     case oid::money: return to == oid::numeric;
+    case oid::inet: return to == oid::cidr;
     case oid::hstore: return is_json(to);
     case oid::text_array: return to == oid::hstore;
     default: return from == oid::cidr && to == oid::inet;
@@ -83,8 +87,8 @@ Value mutable_conversion(const Binder& binder, const Value& value, uint32_t type
 Value typed_literal(const Binder& binder, Value value, uint32_t type) {
   const size_t offset = value.offset;
   const auto placed = [offset](Value made) { return made.offset = offset, made; };
-  if (type == oid::character && value.literal.size() == 4 && value.literal.starts_with('\\'))
-    unsupported("an escape in a \"char\"", offset);
+  if (type == oid::character) value.literal = char_text(char_number(value.literal));
+  if (type == oid::name && binder.context.strict) value.literal = name_of_text(value.literal);
   if (is_string(type)) return placed(text_constant(std::move(value.literal), type));
   if (binder.context.resolutions != nullptr && !is_number(type))
     binder.context.resolutions->literals.push_back({offset, value.literal, type});
@@ -104,6 +108,8 @@ Value typed_literal(const Binder& binder, Value value, uint32_t type) {
   if (depends && type == oid::timetz && !is_named_moment(value.literal))
     (void)value_at(take_value(value.literal, oid::time, Format::text), offset);
   if (depends) return mutable_conversion(binder, value, type, Trait::clock);
+  if (type == jsonpath && !binder.context.is_stored() && !binder.context.view)
+    (void)value_at(take_value(value.literal, type, Format::text), offset);
   if (is_read_by_cast(inner) || is_record(inner) || is_enumeration(inner) || type == oid::int2vector || type == oid::oidvector)
     return conversion(value, {.type = type});
   const codec::Value read = value_at(take_value(value.literal, type, Format::text, binder.context.zone), offset);
@@ -111,9 +117,10 @@ Value typed_literal(const Binder& binder, Value value, uint32_t type) {
 }
 
 /// The fields of an interval tell what a literal means: INTERVAL '3' DAY.
-Value by_fields(Value value, const Kind& kind) {
+Value by_fields(const Binder& binder, Value value, const Kind& kind) {
   if (kind.type != oid::interval || value.form != Form::untyped) return value;
-  return constant_of(value_at(take_interval(value.literal, kind.modifier), value.offset), kind.type);
+  return constant_of(value_at(take_interval(value.literal, kind.modifier, binder.context.zone.styles()), value.offset),
+                     kind.type);
 }
 
 Value at_first_use(Binder& binder, const Value& parameter, uint32_t type) {
@@ -141,7 +148,7 @@ Value assignable(Binder& binder, Value value, const Kind& kind, const std::strin
     stop("42804", fmt::format("column \"{}\" is of type {} but expression is of type {}", column, words_of(type), words_of(from)),
          value.offset);
   if (from == oid::float4 && type == oid::float8) return value;  // the column's declaration tells how
-  return convert(binder, by_fields(std::move(value), kind), type);
+  return convert(binder, by_fields(binder, std::move(value), kind), type);
 }
 
 }  // namespace
@@ -161,13 +168,22 @@ Kind named_type(const Context& context, const Node& type) {
       {"tinyint", oid::int8},     {"mediumint", oid::int8},       {"unsigned", oid::int8}};
   const Node& names = type["names"];
   const std::string_view name = names.back().text(), space = names.size() > 1 ? names.at(0).text() : "";
-  const auto made = space == "pg_catalog"
-                        ? std::nullopt
-                        : made_type(context.schema, NameResolver{context.schema, context.path}.type(space, name));
+  auto made = space == "pg_catalog" ? std::nullopt
+                                    : made_type(context.schema, NameResolver{context.schema, context.path}.type(space, name));
+  // Definitions cannot use the row type of a view, because they would not follow its changes.
+  if (!made && space != "pg_catalog" && !context.view && !context.is_stored() && type_of_cast(name) == oid::unknown)
+    if (const sql::View* const view = context.schema.find_view(context.stored_name(space, name)))
+      made = made_type(context.schema, type_of_composite(view->name));
   const auto known_type = made ? made->type : look_up(others, name);
   Kind kind = known_type ? Kind{.type = *known_type} : kind_of(as_declared(name), true);
   // A column may be declared as an array of these, and holds texts then.
   if (name == "macaddr8" && type["arrayBounds"]) kind.type = oid::text;
+  if (!made && (name == "cstring" || name == "refcursor")) kind.type = oid::text;
+  if (kind.type == oid::unknown && is_missing_type(name))
+    stop(refuse(Error{SqlState::feature_not_supported, fmt::format("type {} is not supported", name)}.with(
+                    Cause::no_such_type, {.name = std::string{name}}))
+             .error(),
+         type.offset());
   if (kind.type == oid::unknown || (!made && !space.empty() && space != "pg_catalog" && space != "public"))
     stop(refuse(Error{SqlState::undefined_object, fmt::format("type \"{}\" does not exist", name)}.with(
                     Cause::no_such_type, {.name = std::string{name}}))
@@ -175,13 +191,12 @@ Kind named_type(const Context& context, const Node& type) {
          type.offset());
   std::string numbers;
   for (const Node& number : type["typmods"]) numbers += fmt::format("{}{}", numbers.empty() ? "" : ",", number["ival"].text());
-  if (numbers.contains('-')) unsupported("a negative scale", type.offset(), "call round()");
+  if (numbers.starts_with('-')) stop("22023", "a length or precision cannot be negative", type.offset());
   if (is_bits(kind.type) && !numbers.empty()) kind.modifier = static_cast<int32_t>(type["typmods"].at(0)["ival"].number());
   else if (kind.type == oid::interval && !numbers.empty()) kind.modifier = modifier_of_interval(type["typmods"]);
   else if (!numbers.empty()) kind.modifier = declared_type(fmt::format("{}({})", name, numbers)).modifier;
   if (!type["arrayBounds"]) return kind;
-  if (array_type_in_expression(kind.type).element != kind.type)
-    stop("42704", fmt::format("type \"{}[]\" does not exist", name), type.offset());
+  if (array_type_in_expression(kind.type).element != kind.type) unsupported(fmt::format("type {}[]", name), type.offset());
   return {.type = array_type_in_expression(kind.type).oid, .modifier = kind.modifier};
 }
 
@@ -207,13 +222,16 @@ Value convert(Binder& binder, Value value, uint32_t type) {
   if (value.form == Form::untyped) return typed_literal(binder, std::move(value), type);
   if (from == oid::unknown)
     return value.op == Op::parameter ? at_first_use(binder, value, type) : conversion(value, {.type = type});
+  if (is_geometric(from) && is_geometric(type))
+    unsupported(fmt::format("a cast of {} to {}", words_of(from), words_of(type)), value.offset);
   if (!has_cast(from, type))
     stop("42846", fmt::format("cannot cast type {} to {}", words_of(from), words_of(type)), value.offset);
   if (is_zoned(from) || is_zoned(type) || (is_string(from) && is_time(type)))
     return mutable_conversion(binder, value, type, Trait::session);
   if (value.op == Op::number && is_number(from) && !is_real(from) && is_number(type)) return number_as(value, type);
+  if (value.op == Op::text && is_string(from) && from != oid::bpchar && type == oid::name)
+    return typed_literal(binder, std::move(value), type);
   if (value.op == Op::text && is_binary_coercible(from, type)) return value.kind.type = type, value;
-  if (value.op == Op::text && is_string(from) && type == oid::character) (void)typed_literal(binder, value, type);
   return conversion(value, {.type = type});
 }
 
@@ -226,7 +244,7 @@ Value cast(Binder& binder, Value value, const Kind& type) {
       return conversion(value, kind, Coercion::cast);
   }
   const bool changes_type = value.type() != type.type;
-  value = convert(binder, by_fields(std::move(value), type), type.type);
+  value = convert(binder, by_fields(binder, std::move(value), type), type.type);
   if (changes_type && value.op == Op::conversion && value.type() == type.type)
     value.number = static_cast<int32_t>(Coercion::cast);
   value.kind.domain.clear();

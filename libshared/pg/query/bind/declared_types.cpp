@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "pg/parse/type_reference.hpp"
+#include "pg/query/bind/collations.hpp"
 #include "pg/query/bind/containers.hpp"
 #include "pg/query/bind/conversions.hpp"
 #include "pg/query/bind/overloads.hpp"
@@ -12,7 +13,6 @@
 #include "pg/query/bind/variables.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/built_in_routines.hpp"
-#include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/domains.hpp"
 #include "pg/type/namespaces.hpp"
@@ -40,8 +40,8 @@ std::shared_ptr<const Tree> domain_tree(const sql::Schema& schema, const sql::Sc
 Kind domain_kind(Binder& binder, const sql::SchemaObject& domain, const Node& type) {
   const auto tree = domain_tree(binder.context.schema, domain, type.offset());
   Kind kind = declared_kind(binder, tree->root()["typeName"]);
-  if (const std::string_view name = tree->root()["collClause"]["collname"].back().text(); !name.empty())
-    kind.collation = language_collation(name), kind.ascii_case = has_ascii_case(name);
+  if (const Node& names = tree->root()["collClause"]["collname"])
+    set_collation(kind, find_collation_named(binder.context.schema, {}, names).value_or(""));
   if (type["arrayBounds"])
     kind = is_array(kind.type) ? Kind{.type = domain_array_type(kind.type)}
                                : Kind{.type = array_kind(kind).type, .modifier = kind.modifier};
@@ -134,9 +134,13 @@ Kind declared_kind(Binder& binder, std::string_view words) {
     return reference->column.empty() ? row : field_kind(binder.context, row, reference->column);
   }
   const auto tree = kept_tree(fmt::format("SELECT NULL::{}", words));
-  const Node* const type = tree == nullptr ? nullptr : &tree->root()["targetList"].at(0)["val"]["typeName"];
+  const Node* const value = tree == nullptr ? nullptr : &tree->root()["targetList"].at(0)["val"];
+  const Node* const type = value == nullptr ? nullptr : &((*value)["collname"] ? (*value)["arg"] : *value)["typeName"];
   if (type == nullptr || !*type) stop("42601", fmt::format("invalid type name \"{}\"", words));
-  return placed_at_call(std::string_view::npos, [&] { return declared_kind(binder, *type); });
+  Kind kind = placed_at_call(std::string_view::npos, [&] { return declared_kind(binder, *type); });
+  if (const Node& names = (*value)["collname"]; names && is_collatable(kind.type))
+    set_collation(kind, collation_named(binder.context.schema, {}, names));
+  return kind;
 }
 
 Kind instantiated(Binder& binder, const std::string& type, const Polymorphs& polymorphs) {
@@ -148,6 +152,8 @@ Kind instantiated(Binder& binder, const std::string& type, const Polymorphs& pol
   Kind element = polymorphs[polymorph_of(type, type.ends_with("range"))];
   if (element.type == oid::unknown && type.starts_with("anycompatible") && !type.ends_with("range")) element.type = oid::text;
   if (element.type == oid::unknown) stop("42804", "could not determine polymorphic type because input has type unknown");
+  if (type.ends_with("multirange")) element.type = multirange_of(element.type);
+  if (element.type == oid::unknown) unsupported("the multirange of a range of CREATE TYPE", std::string_view::npos);
   return is_polymorphic_array(type) ? array_kind(element) : element;
 }
 
@@ -163,6 +169,7 @@ Kind result_of(Binder& binder, const Callee& callee, const Polymorphs& polymorph
 
 std::vector<std::string> type_definitions(const sql::Schema& schema, const Callee& callee) {
   std::vector<std::string> out, types{callee.returns};
+  if (const auto* const locale = default_collation(schema)) out.push_back(locale->encode(sql::default_collation_name));
   for (const auto* const list : {&callee.arguments, &callee.columns})
     for (const Callee::Column& one : *list) types.push_back(one.type);
   for (size_t i = 0; i < types.size(); ++i) {

@@ -7,6 +7,7 @@
 
 #include "pg/query/bind/aggregates.hpp"
 #include "pg/query/bind/calls.hpp"
+#include "pg/query/bind/collations.hpp"
 #include "pg/query/bind/columns.hpp"
 #include "pg/query/bind/comparisons.hpp"
 #include "pg/query/bind/containers.hpp"
@@ -14,18 +15,20 @@
 #include "pg/query/bind/declared_types.hpp"
 #include "pg/query/bind/grouping.hpp"
 #include "pg/query/bind/loose.hpp"
+#include "pg/query/bind/operator_calls.hpp"
 #include "pg/query/bind/operators.hpp"
 #include "pg/query/bind/overloads.hpp"
+#include "pg/query/bind/partial_values.hpp"
 #include "pg/query/bind/resolutions.hpp"
 #include "pg/query/bind/result_name.hpp"
 #include "pg/query/bind/row_functions.hpp"
+#include "pg/query/bind/row_hashes.hpp"
 #include "pg/query/bind/subqueries.hpp"
 #include "pg/query/bind/user_calls.hpp"
 #include "pg/query/bind/variables.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/constants.hpp"
 #include "pg/query/tree/walk.hpp"
-#include "pg/type/collation.hpp"
 #include "pg/type/decimal.hpp"
 #include "pg/type/values.hpp"
 
@@ -57,23 +60,6 @@ Value bind_parameter_reference(Binder& binder, const Node& node, Scope&) {
   const int64_t number = node["number"].number();
   if (number < 1) stop("42P02", fmt::format("there is no parameter ${}", number), node.offset());
   return bind_parameter(binder, static_cast<size_t>(number));
-}
-
-Value bind_collation(Binder& binder, const Node& node, Scope& scope) {
-  Value value = binder.expression(node["arg"], scope);
-  if (value.type() == oid::unknown) value = convert(binder, std::move(value), oid::text);
-  const std::string_view name = node["collname"].back().text();
-  if (name == "nocase" || name == "rtrim" || name == "binary" || name == "decimal")  // SQLite's
-    return collated(convert(binder, std::move(value), dynamic), name);
-  Kind kind = value.kind;
-  kind.explicit_collation = true;
-  kind.collation = language_collation(name);
-  kind.ascii_case = has_ascii_case(name);
-  const bool by_bytes = kind.ascii_case || name == "default" || name == "C.utf8";
-  if (!by_bytes && (kind.collation.empty() || !LanguageOrder::open(kind.collation)))
-    stop("42704", fmt::format("collation \"{}\" for encoding \"UTF8\" does not exist", name), node.offset());
-  const Form form = value.form == Form::column ? Form::column : Form::computed;
-  return completed({.op = Op::collation, .form = form, .kind = std::move(kind), .name = std::string{name}, .operands = {value}});
 }
 
 Value bind_case(Binder& binder, const Node& node, Scope& scope) {
@@ -129,6 +115,8 @@ Value bind_any_operation(Binder& binder, const Node& node, Scope& scope) {
 }
 
 Value bind_built_in_call(Binder& binder, const Node& node, Scope& scope) {
+  if (auto field = bind_field_as_call(binder, node, scope)) return *std::move(field);
+  if (auto operation = bind_operator_call(binder, node, scope)) return *std::move(operation);
   const Role role = role_of(node);
   if (role == Role::scalar) return bind_call(binder, node, scope);
   return role == Role::rows ? bind_row_call(binder, node, scope) : bind_aggregate(binder, node, scope);
@@ -140,7 +128,7 @@ std::optional<Value> bind_routine_call(Binder& binder, const Node& node, Scope& 
   if (const Node& target = node["args"].at(0); binder.variables != nullptr && node["funcname"].back().text() == "pg_assign") {
     node.skip();
     const Value whole = binder.expression(target["arg"], scope);
-    return with_element(binder, target["indirection"], whole, binder.expression(node["args"].at(1), scope), scope);
+    return with_part(binder, target["indirection"], whole, binder.expression(node["args"].at(1), scope), scope);
   }
   const auto found = bind_user_call(binder, node, scope);
   if (!found) return std::nullopt;
@@ -177,7 +165,6 @@ Value bind_by_type(Binder& binder, const Node& node, Scope& scope) {
     if (auto value = bind(binder, node, scope)) return *std::move(value);
   if (auto value = binder.context.is_stored() ? bind_loose(binder, node, scope) : std::nullopt) return *std::move(value);
   if (const auto bind = look_up(expression_binders, node.type())) return (*bind)(binder, node, scope);
-  if (node.is("CurrentOfExpr")) unsupported("WHERE CURRENT OF", node.offset(), "fetch the key of the row, and compare with it");
   stop("0A000", fmt::format("this kind of expression is not supported here: {}", node.type()), node.offset());
 }
 
@@ -185,6 +172,7 @@ Value bind_by_type(Binder& binder, const Node& node, Scope& scope) {
 
 Value bind_expression(Binder& binder, const Node& node, Scope& scope) {
   Value value = bind_by_type(binder, node, scope);
+  if (binder.has_row_version) check_row_version_use(value, node.offset());
   value.kind.fields = record_fields(binder.context.schema, value.kind);  // they decide which records are equal
   if (binder.context.resolutions != nullptr) binder.context.resolutions->types.insert(value.type());
   if (const size_t offset = node.offset(); offset != std::string_view::npos && !node.is("TypeCast")) value.offset = offset;

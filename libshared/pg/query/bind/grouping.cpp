@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "pg/query/bind/aggregates.hpp"
 #include "pg/query/bind/conversions.hpp"
 #include "pg/query/tree/walk.hpp"
 
@@ -100,10 +101,13 @@ class GroupingCheck {
  private:
   /// False: nothing below the node needs a check.
   bool visit(const Value& value, bool in_subquery) const {
-    for (const Value& argument : value.operands)
-      if (value.op == Op::grouping && !in_subquery && !is_key(argument)) stop("42803", not_a_group_key, argument.offset);
-    if (!context_.strict) return value.has(Trait::aggregate);
     const Source* const source = value.source.empty() ? nullptr : scope_.source_with(value.source);
+    if (value.op == Op::grouping && (value.source.empty() ? !in_subquery : source != nullptr)) {
+      for (const Value& argument : value.operands)
+        if (!is_key(argument)) stop("42803", not_a_group_key, argument.offset);
+      return false;
+    }
+    if (!context_.strict) return value.has(Trait::aggregate) || value.has(Trait::subquery);
     if (value.clauses && !value.clauses->window) return in_subquery && source == nullptr;
     if (is_key(value) && (!in_subquery || value.op == Op::column)) return false;
     if (value.op != Op::column || source == nullptr || value.is_hidden() || has_grouped_key(*source)) return true;
@@ -156,8 +160,9 @@ Value bind_grouping(Binder& binder, const Node& node, Scope& scope) {
   Value out{
       .op = Op::grouping, .kind = {.type = oid::int4, .nullable = false}, .operands = bind_list(binder, node["args"], scope)};
   out.own |= Trait::aggregate;
-  ++scope.aggregates;
-  return completed(std::move(out));
+  out = completed(std::move(out));
+  count_in_owner(out, scope);
+  return out;
 }
 
 void check_groups(const Binder& binder, const Select& select, const Scope& scope) {

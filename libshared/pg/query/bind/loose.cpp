@@ -141,10 +141,10 @@ std::optional<Value> loose_operation(Binder& binder, const Node& node, Scope& sc
 
 std::optional<Value> loose_call(Binder& binder, const Node& node, Scope& scope) {
   const std::string_view name = function_name(node), like = sqlite_function_like(name);
-  if (role_of(node) != Role::scalar) return std::nullopt;
+  if (role_of(node) != Role::scalar || passes_array(node)) return std::nullopt;
   std::vector<Value> given = bind_arguments(binder, node, scope);
   if (takes_search_config(name) && !given.empty() && is_json(given.back().type()))
-    unsupported(fmt::format("{}() of JSON", name), node.offset(), "pass its texts, such as data->>'title'");
+    return resolve(binder, name, std::move(given), node.offset());
   if (name == "left" && given.size() == 2 && is_text(given[0].type()) && node["args"].at(1)["ival"].number() > 0)
     return called("substr", given[0], oid::text, {1, given[1]});
   if (name == "date" && given.size() == 1 && given[0].type() == oid::timestamptz)  // SQLite does not read its +00
@@ -152,7 +152,8 @@ std::optional<Value> loose_call(Binder& binder, const Node& node, Scope& scope) 
   if (like == "json_type" && given.size() == 1) return json_type_name(given[0]);
   const bool has_own_meaning = std::ranges::any_of(given, [&](const Value& one) {
     const bool is_pattern = name == "substring" && &one != &given.front() && is_quoted_literal(one);
-    return is_range(one.type()) || is_search(one.type()) || is_renamed(one.type()) || one.is_row() || is_pattern;
+    return is_range(range_of_multirange(one.type())) || is_search(one.type()) || is_renamed(one.type()) || one.is_row() ||
+           is_pattern;
   });
   if (like.empty() || has_own_meaning) {
     if (auto special = special_call(binder, name, given, node.offset())) return special;

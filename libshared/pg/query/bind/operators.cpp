@@ -9,11 +9,15 @@
 #include "pg/query/bind/comparisons.hpp"
 #include "pg/query/bind/containers.hpp"
 #include "pg/query/bind/conversions.hpp"
+#include "pg/query/bind/declared_types.hpp"
 #include "pg/query/bind/overloads.hpp"
+#include "pg/query/bind/variables.hpp"
 #include "pg/query/tree/build.hpp"
+#include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/walk.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/interval.hpp"
+#include "pg/type/namespaces.hpp"
 #include "pg/type/values.hpp"
 
 namespace ddb::pg::queries {
@@ -33,9 +37,29 @@ Value in_byte_order(Binder& binder, const Value& row, std::string_view symbol, s
   for (const Value& part : row.parts()) {
     if (part.type() != oid::unknown && !is_string(part.type()))
       stop("42883", fmt::format("operator does not exist: {0} {1} {0}", words_of(part.type()), symbol), offset);
-    parts.push_back(node(Op::collation, {.type = oid::text, .explicit_collation = true}, {convert(binder, part, oid::text)}));
+    parts.push_back(node(Op::collation, {.type = oid::text, .explicit_collation = true, .ascii_case = true},
+                         {convert(binder, part, oid::text)}));
   }
   return row_of(std::move(parts));
+}
+
+/// For *= and its like, which compare the bytes of records: returns a value that compares as these do.
+Value record_image(Binder& binder, const Value& record, bool is_ordered) {
+  const Kind bytes{.type = oid::text, .explicit_collation = true, .ascii_case = true};
+  if (!is_ordered) return node(Op::collation, bytes, {convert(binder, as_one_value(record), oid::text)});
+  const auto fields = record_fields(binder.context.schema, record.kind);
+  if (!fields || record.varies()) unsupported("ordering these records by their bytes", record.offset);
+  std::vector<Value> parts;
+  for (size_t i = 0; i < fields->size(); ++i) {
+    const Value field = resolved(binder, record_field(binder.context.schema, record, i));
+    const bool is_characters = field.type() == oid::text || field.type() == oid::varchar;
+    if (is_integer(field.type())) parts.push_back(infix(field, Operator::less, 0));  // they count as unsigned
+    else if (!is_characters && field.type() != oid::boolean && field.type() != oid::bytea)
+      unsupported("ordering records by the bytes of a field of type " + words_of(field.type()), record.offset);
+    parts.push_back(is_characters ? node(Op::collation, bytes, {field}) : field);
+  }
+  const Value row = as_one_value(row_of(std::move(parts)));
+  return case_when(row.kind, {null_test(as_one_value(record), true), row});
 }
 
 /// Gives parameters and literals the types that releases have given them.
@@ -62,13 +86,52 @@ Value distinct_from(Binder& binder, Value left, Value right, bool is_distinct) {
   return predicate(Op::comparison, is_distinct ? Operator::is_not : Operator::is, {left, right});
 }
 
+/// True if a user's operator comes before the built-in ones, some of which take more types here than in PostgreSQL.
+bool precedes_built_in(std::string_view symbol, const Value& left, const Value& right, bool is_exact) {
+  const auto is_rival = [&](const Signature& one) {
+    if (one.takes.size() != 2) return false;
+    if (is_exact) return one.takes[0] == left.type() && one.takes[1] == right.type();
+    return left.type() == oid::unknown || one.takes[0] == left.type() || is_implicit(left.type(), one.takes[0]);
+  };
+  if (symbol.starts_with("!~")) symbol.remove_prefix(1);
+  return (is_exact || symbol.starts_with("~~")) && std::ranges::none_of(signatures_of(symbol), is_rival);
+}
+
+/// CREATE OPERATOR stores a function whose name is the symbol.
+Value apply_named_operator(Binder& binder, const Node& node, Value left, Value right) {
+  const Context& context = binder.context;
+  const std::string_view symbol = node["name"].back().text();
+  std::string function;
+  bool is_exact = false;
+  for (const Callee& one : context.routines ? context.routines(node["name"]) : std::vector<Callee>{}) {
+    size_t same_types = 0;
+    const auto takes = [&](size_t place, uint32_t given) {
+      if (is_polymorphic(one.arguments[place].type) || given == oid::unknown) return true;
+      const uint32_t wanted = declared_kind(binder, with_type_bound(context.schema, one.arguments[place].type)).type;
+      return given == wanted ? (++same_types, true) : is_implicit(given, wanted);
+    };
+    if (one.arguments.size() == 2 && takes(0, left.type()) && takes(1, right.type()))
+      function = one.name, is_exact |= same_types == 2;
+  }
+  if (function.empty()) return apply_operator(binder, symbol, std::move(left), std::move(right), node.offset());
+  try {
+    if (node["name"].size() == 1 && !precedes_built_in(symbol, left, right, is_exact))
+      return apply_operator(binder, symbol, left, right, node.offset());
+  } catch (const Refusal& refusal) {
+    if (refusal.error.sqlstate != "42883") throw;
+  }
+  if (context.view || context.is_stored() || context.resolutions != nullptr)
+    unsupported("a user-defined operator in a definition", node.offset(), "call its function");
+  return bind_words(binder, aggregate_part(function, 2), {std::move(left), std::move(right)}, node.offset());
+}
+
 Value bind_like(Binder& binder, const Node& node, Scope& scope) {
   const Node& right = node["rexpr"];
   const bool escapes = right.is("FuncCall") && function_name(right) == "like_escape";
   Value text = binder.expression(node["lexpr"], scope);
-  Value out = apply_operator(binder, node["name"].back().text(), std::move(text),
-                             binder.expression(escapes ? right["args"].at(0) : right, scope), node.offset());
-  if (!escapes) return out;
+  Value pattern = binder.expression(escapes ? right["args"].at(0) : right, scope);
+  if (!escapes) return apply_named_operator(binder, node, std::move(text), std::move(pattern));
+  Value out = apply_operator(binder, node["name"].back().text(), std::move(text), std::move(pattern), node.offset());
   Value escape = binder.expression(right["args"].at(1), scope);
   if (escape.type() == oid::bytea) escape = convert(binder, std::move(escape), dynamic);  // its bytes are the characters
   out.operands = {out.operands[0], out.operands[1], convert(binder, std::move(escape), oid::text)};
@@ -133,7 +196,8 @@ Value null_if(Binder& binder, const Value& first, const Value& second) {
                    right);
   if (kind == "AEXPR_DISTINCT" || kind == "AEXPR_NOT_DISTINCT")
     return distinct_from(binder, std::move(left), std::move(right), kind == "AEXPR_DISTINCT");
-  return apply_operator(binder, symbol, std::move(left), std::move(right), node.offset());
+  if (is_comparison(symbol)) return apply_operator(binder, symbol, std::move(left), std::move(right), node.offset());
+  return apply_named_operator(binder, node, std::move(left), std::move(right));
 }
 
 }  // namespace
@@ -153,7 +217,15 @@ Value apply_operator(Binder& binder, std::string_view symbol, Value left, Value 
     left = in_byte_order(binder, left, symbol, offset), right = in_byte_order(binder, right, symbol, offset);
     return apply_operator(binder, symbol.substr(1, symbol.size() - 2), std::move(left), std::move(right), offset);
   }
+  if (symbol.starts_with('*') && is_comparison(symbol.substr(1)) && is_record(left.type()) && is_record(right.type())) {
+    for (Value* const side : {&left, &right}) *side = record_image(binder, *side, symbol != "*=" && symbol != "*<>");
+    return apply_operator(binder, symbol.substr(1), std::move(left), std::move(right), offset);
+  }
   if (symbol == "#=") return populated(binder, left, right);
+  // Without ddb.strict, a key that the object lacks may be a path of SQLite's.
+  if (binder.context.strict && symbol.starts_with("->") && is_json(left.type()) &&
+      (right.literal.starts_with("$.") || right.literal.starts_with("$[")))
+    return resolve(binder, symbol == "->" ? "#>" : "#>>", {left, array_of(binder, {right})}, offset);
   type_leniently(binder, symbol, left, right);
   const bool negate = symbol.starts_with("!~");
   std::vector<Value> both;

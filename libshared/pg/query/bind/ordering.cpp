@@ -5,6 +5,8 @@
 #include <algorithm>
 
 #include "pg/query/bind/conversions.hpp"
+#include "pg/query/bind/row_hashes.hpp"
+#include "pg/query/tree/build.hpp"
 #include "pg/query/tree/walk.hpp"
 
 namespace ddb::pg::queries {
@@ -36,6 +38,7 @@ SortKey ascending_key(Binder& binder, const Node& given, Scope& scope, const std
   if (!value.is_row()) value = resolved(binder, std::move(value));
   if (value.type() == oid::tsvector || value.type() == oid::tsquery)
     unsupported("sorting by a tsvector or a tsquery", given.offset(), "cast it to text");
+  if (binder.has_row_version) check_row_version_use(tuple({value}), given.offset());
   return {.value = std::move(value), .target = target};
 }
 
@@ -72,6 +75,11 @@ void bind_limit(Binder& binder, const Node& node, Select& select, Scope* outer) 
   select.with_ties = node["limitOption"].text() == "LIMIT_OPTION_WITH_TIES";
   if (const Node& count = node["limitCount"]) select.limit = bind_as(binder, oid::int8, count, scope);
   if (const Node& skipped = node["limitOffset"]) select.offset = bind_as(binder, oid::int8, skipped, scope);
+  const auto is_negative = [&](const std::optional<Value>& amount) {  // to SQLite that means none
+    return binder.context.strict && amount && amount->op == Op::number && amount->literal.starts_with('-');
+  };
+  if (is_negative(select.limit)) stop("2201W", "LIMIT must not be negative");
+  if (is_negative(select.offset)) stop("2201X", "OFFSET must not be negative");
   if (scope.aggregates > 0) stop("42803", "aggregate functions are not allowed in LIMIT", node["limitCount"].offset());
   if (select.limit && !select.with_ties && select.limit->form == Form::constant)
     select.single = select.single || select.limit->literal == "0" || select.limit->literal == "1";

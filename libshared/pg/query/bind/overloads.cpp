@@ -8,6 +8,7 @@
 
 #include "pg/query/bind/conversions.hpp"
 #include "pg/query/tree/build.hpp"
+#include "pg/query/tree/missing_names.hpp"
 #include "pg/query/tree/walk.hpp"
 #include "sql/parse/lexer.hpp"
 
@@ -47,6 +48,11 @@ struct Fit {
     if (type && *type == kind.type && element.type != kind.type) element = kind;
     return type.has_value();
   }
+  bool binds_range(uint32_t type) {
+    if (range != oid::unknown && range != type) return false;
+    range = type;
+    return binds({.type = element_of_range(type)}) && element.type == element_of_range(type);
+  }
   bool takes(const Value& given, uint32_t wanted) {
     const uint32_t type = given.type();
     const auto guessed = [&] { return counts[3] += wanted == oid::text ? 3 : is_preferred(wanted) ? 1 : 0, true; };
@@ -62,10 +68,8 @@ struct Fit {
       case pseudo::element: return !is_array(type) && !(is_range(type) && range != oid::unknown) && binds(given.kind);
       case pseudo::array:
         return (loosely && (type == dynamic || is_string(type))) || (is_array(type) && binds(element_kind(given.kind)));
-      case pseudo::range:
-        if (!is_range(type) || (range != oid::unknown && range != type)) return false;
-        range = type;
-        return binds({.type = element_of_range(type)}) && element.type == element_of_range(type);
+      case pseudo::range: return is_range(type) && binds_range(type);
+      case pseudo::multirange: return is_multirange(type) && binds_range(range_of_multirange(type));
       default: break;
     }
     if (type == wanted) return ++counts[1], true;
@@ -80,20 +84,32 @@ std::optional<Fit> fit_of(const Signature& signature, std::span<const Value> giv
   Fit fit{.element = {}, .loosely = loosely, .signature = &signature};
   for (size_t i = 0; i < given.size(); ++i)
     if (!fit.takes(given[i], signature.wanted_at(i))) return std::nullopt;
-  if (std::ranges::count(signature.takes, pseudo::range) > 0 && fit.range == oid::unknown) return std::nullopt;
+  const auto has_ranges = [](uint32_t type) { return type == pseudo::range || type == pseudo::multirange; };
+  if (std::ranges::any_of(signature.takes, has_ranges) && fit.range == oid::unknown) return std::nullopt;
   const bool one_unknown = given.size() == 2 && (given[0].type() == oid::unknown) != (given[1].type() == oid::unknown);
   fit.counts[0] = is_operator(signature.name) && one_unknown && fit.counts[1] == 1 && signature.takes[0] == signature.takes[1];
   if (fit.element.type == oid::unknown) fit.element.type = oid::text;
   return fit;
 }
 
-[[noreturn]] void no_such(std::string_view name, std::span<const Value> given, size_t offset) {
+/// "integer + text", "f(integer, text)"
+std::string call_words(std::string_view name, std::span<const Value> given) {
   const std::string left = given.size() > 1 ? words_of(given[0].type()) + " " : "";
-  if (is_operator(name) && !given.empty())
-    stop("42883", fmt::format("operator does not exist: {}{} {}", left, name, words_of(given.back().type())), offset);
+  if (is_operator(name) && !given.empty()) return fmt::format("{}{} {}", left, name, words_of(given.back().type()));
   std::string words;
   for (const Value& one : given) words += (words.empty() ? "" : ", ") + words_of(one.type());
-  stop("42883", fmt::format("function {}({}) does not exist", name, words), offset);
+  return fmt::format("{}({})", name, words);
+}
+
+[[noreturn]] void refuse_call(std::string_view name, std::span<const Value> given, size_t offset) {
+  unsupported(fmt::format("{} {}", is_operator(name) ? "operator" : "function", call_words(name, given)), offset);
+}
+
+[[noreturn]] void no_such(std::string_view name, std::span<const Value> given, size_t offset) {
+  const bool has_shape = std::ranges::any_of(given, [](const Value& one) { return is_geometric(one.type()); });
+  if (is_operator(name) || is_built_in(name) ? has_shape : is_missing_function(name)) refuse_call(name, given, offset);
+  const std::string words = call_words(name, given);
+  stop("42883", is_operator(name) ? "operator does not exist: " + words : "function " + words + " does not exist", offset);
 }
 
 /// Extensions that ddb lacks give these operations a meaning for their types, which that for texts or numbers must not replace.
@@ -124,6 +140,7 @@ Value argument_for(Binder& binder, Value value, uint32_t wanted, const Fit& fit)
     case pseudo::value:
     case pseudo::element: return convert(binder, std::move(value), fit.element.type);
     case pseudo::range: return convert(binder, std::move(value), fit.range);
+    case pseudo::multirange: return convert(binder, std::move(value), multirange_of(fit.range));
     case pseudo::array:
       if (is_array(value.type()) && element_kind(value.kind).type == fit.element.type) return value;
       return convert(binder, std::move(value), array_kind(fit.element).type);
@@ -135,7 +152,7 @@ Value argument_for(Binder& binder, Value value, uint32_t wanted, const Fit& fit)
 bool is_mutable(const Signature& signature, std::span<const Value> arguments) {
   const std::string_view name = signature.name;
   if (std::ranges::any_of(arguments, [](const Value& one) { return is_made_range(one.type()); })) return true;
-  if (name == "age" && arguments.size() == 1) return true;
+  if ((name == "age" && arguments.size() == 1) || name.ends_with("_tz")) return true;
   const bool names_zone = name == "timezone" || (name == "date_trunc" && arguments.size() == 3) ||
                           (name == "make_timestamptz" && arguments.size() == 7);
   const bool of_moments = name == "isfinite" || name == "date_bin" || (name == "to_timestamp" && arguments.size() == 1) ||
@@ -164,6 +181,8 @@ std::optional<Fit> best_fit(std::span<const Signature> signatures, std::span<con
 
 Value function_node(Binder& binder, const Fit& fit, std::vector<Value> arguments, size_t offset) {
   const Signature& signature = *fit.signature;
+  const bool lacks_multirange = signature.returns.front().second == pseudo::multirange && is_made_range(fit.range);
+  if (signature.is_refused() || lacks_multirange) refuse_call(signature.name, arguments, offset);
   Effects own{.volatility = sql::volatility_of(signature.name)};
   if (sql::writes_sequence(signature.name)) own |= Trait::write;
   if (reads_clock(signature, arguments.size())) own |= Trait::clock;
@@ -198,6 +217,16 @@ Value resolve_implied(Binder& binder, std::string_view name, const Operands& arg
   const auto fit = best_fit(implied_signatures_of(name), arguments, false);
   if (!fit) no_such(name, arguments, offset);
   return function_node(binder, *fit, arguments.copy(), offset);
+}
+
+const Signature& convert_for(Binder& binder, std::span<const Signature> candidates, std::vector<Value>& arguments,
+                             size_t offset) {
+  auto fit = best_fit(candidates, arguments, false);
+  if (!fit) fit = best_fit(candidates, arguments, true);
+  if (!fit) no_such(candidates.front().name, arguments, offset);
+  for (size_t i = 0; i < arguments.size(); ++i)
+    arguments[i] = argument_for(binder, std::move(arguments[i]), fit->signature->wanted_at(i), *fit);
+  return *fit->signature;
 }
 
 }  // namespace ddb::pg::queries

@@ -9,6 +9,7 @@
 #include "pg/query/bind/containers.hpp"
 #include "pg/query/bind/conversions.hpp"
 #include "pg/query/bind/grouping.hpp"
+#include "pg/query/bind/levels.hpp"
 #include "pg/query/bind/locks.hpp"
 #include "pg/query/bind/ordering.hpp"
 #include "pg/query/bind/results.hpp"
@@ -43,7 +44,12 @@ Select bind_select(Binder& binder, const Node& node, Scope* outer) {
   scope.results = &node["targetList"];
   if (const Node& where = node["whereClause"]) out.where = bind_condition(binder, where, scope);
   if (scope.aggregates > 0) stop("42803", "aggregate functions are not allowed in WHERE or FROM", node["whereClause"].offset());
-  if (has_grouping_sets(node))  // a key is NULL in the sets that lack it
+  const auto never_blocks = [](const Lock& lock) { return lock.wait != Lock::Wait::block; };
+  if (binder.context.strict && scope.sources.size() > 1 && out.where && out.where->varies() &&
+      std::ranges::any_of(out.locks, never_blocks))
+    unsupported("a volatile function in the WHERE of a join with SKIP LOCKED or NOWAIT", out.where->offset, "lock in a subquery");
+  scope.has_sets = has_grouping_sets(node);
+  if (scope.has_sets)  // a key is NULL in the sets that lack it
     for (Source& source : scope.sources)
       for (Column& column : source.columns) column.value.kind.nullable = true;
 
@@ -61,7 +67,7 @@ Select bind_select(Binder& binder, const Node& node, Scope* outer) {
   scope.windows->skip();  // those that nothing uses
   summarize(node, out, scope);
   if (out.aggregates) check_groups(binder, out, scope);
-  return out;
+  return in_levels(binder, std::move(out), scope, bool{node["sortClause"]});
 }
 
 Select bind_values(Binder& binder, const Node& lists, Scope* outer) {
@@ -69,7 +75,6 @@ Select bind_values(Binder& binder, const Node& lists, Scope* outer) {
   Select out{.shape = Select::Shape::values, .single = lists.size() == 1};
   for (const Node& list : lists) {
     const size_t count = out.rows.emplace_back(bind_expanded(binder, list, scope)).size();
-    if (count == 0) unsupported("VALUES without columns", list.at(0).offset());
     if (count != out.rows.front().size()) stop("42601", "VALUES lists must all be the same length", list.at(0).offset());
   }
   std::vector<Value> column(out.rows.size());

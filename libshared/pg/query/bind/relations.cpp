@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "pg/query/bind/partitions.hpp"
 #include "pg/query/bind/resolutions.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/numbering/sequence.hpp"
@@ -86,19 +87,20 @@ From bind_relation(Binder& binder, const Node& node, Source& source) {
   } else {
     find_stored(context, space, from, source);
   }
-  source.stars = {from.id};
+  if (source.table == 0 || source.table == system_table) source.stars = {from.id};
   source.columns.reserve(from.columns.size());
   for (auto& [column, kind] : from.columns) {
     if (kind.type == oid::unknown) kind.type = dynamic;
     source.add(column, kind);
   }
-  if (source.columns.empty() && !context.awaits_tables) {
+  if (source.columns.empty() && !context.awaits_tables && from.shape != From::Shape::common) {
     if (from.view != nullptr) stop("42P17", fmt::format("the columns of view \"{}\" cannot be determined", name), node.offset());
     stop("42P01", fmt::format("relation \"{}{}{}\" does not exist", space, space.empty() ? "" : ".", name), node.offset());
   }
   if (has_no_columns(source.columns)) source.columns.clear();
   if (context.resolutions != nullptr && (from.table != nullptr || from.view != nullptr))
     context.resolutions->add_relation(&node, from.table != nullptr ? from.table->name : from.view->name, source);
+  if (means_no_rows(node, from.table)) return emptied_source(from, source);
   return from;
 }
 

@@ -13,8 +13,10 @@
 #include "pg/query/bind/overloads.hpp"
 #include "pg/query/bind/resolutions.hpp"
 #include "pg/query/bind/result_name.hpp"
+#include "pg/query/bind/variables.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/functions.hpp"
+#include "pg/query/tree/missing_names.hpp"
 #include "pg/query/tree/walk.hpp"
 #include "pg/type/composite.hpp"
 
@@ -31,9 +33,17 @@ struct RowCalls {
 RowCalls built_in_rows(Binder& binder, std::string_view name, std::vector<Value> given, size_t offset) {
   RowCalls out;
   if (name == "unnest" && given.size() > 1) {
-    for (const Value& array : given)
-      out.columns.push_back({"unnest", out.calls.emplace_back(resolve(binder, name, {array}, offset)).kind});
+    for (const Value& array : given) {
+      const RowCalls one = built_in_rows(binder, name, {array}, offset);
+      out.calls.push_back(one.calls.front());
+      for (const auto& [column, kind] : one.columns) out.columns.push_back({column.empty() ? "unnest" : column, kind});
+    }
     return out;
+  }
+  if (populates_record(name)) check_populated(given, offset);
+  if (name == "ts_stat" && !given.empty()) {
+    if (given[0].op != Op::text) unsupported("ts_stat() of a query that is no literal", offset, "use unnest() of the vectors");
+    given[0] = bind_words(binder, fmt::format("ARRAY({}\n)", given[0].literal), {}, offset);
   }
   const Value& function = out.calls.emplace_back(resolve(binder, name, std::move(given), offset));
   for (const auto& [column, type] : function.signature->returns)
@@ -52,10 +62,7 @@ Value row_call_of(RowCalls rows, const Scope& scope, size_t offset) {
             .kind = rows.columns.size() == 1 ? rows.columns.front().kind : record_kind(rows.columns, false),
             .operands = std::move(rows.calls)};
   out.own |= Trait::row_call;
-  out = completed(std::move(out));
-  if (out.has(Trait::window))
-    unsupported("a window function within a function that returns rows", offset, "compute it in a subquery");
-  return out;
+  return completed(std::move(out));
 }
 
 /// Binds a RangeFunction.
@@ -83,7 +90,8 @@ class FunctionSource {
       return add_rows(user_rows(*own), given);
     }
     const std::string_view name = given.is("FuncCall") ? function_name(given) : "";
-    if (is_alone() && !from_.ordinality && add_json_records(name, given, definitions)) return;
+    if (add_json_records(name, given, definitions)) return;
+    if (range_["coldeflist"] && is_missing_function(name)) unsupported(fmt::format("function {}", name), given.offset());
     if (range_["coldeflist"])
       stop("42601", "a column definition list is only allowed for functions returning \"record\"", given.offset());
     const auto known = signatures_of(name);
@@ -131,6 +139,11 @@ class FunctionSource {
   }
 
   void pass_to_sqlite(std::vector<Value> arguments) {
+    if (from_.name == "pg_partition_tree" || from_.name == "pg_partition_ancestors") {
+      for (Value& value : arguments) value = convert(binder_, convert(binder_, std::move(value), regclass), oid::oid);
+      for (NamedKind& column : from_.columns)
+        if (column.kind.type == oid::oid) column.kind.type = regclass;
+    }
     for (Value& value : arguments) from_.arguments.push_back(convert(binder_, std::move(value), dynamic));
     for (const auto& [name, kind] : from_.columns) source_.add(name, kind);
     source_.stars = {source_.id};
@@ -139,44 +152,37 @@ class FunctionSource {
 
   /// Binds json_to_recordset(x) AS t(a int), json_populate_record(NULL::t, x) and their like. False: it is another function.
   bool add_json_records(std::string_view name, const Node& given, const Node& definitions) {
-    struct Variant {
-      uint32_t type;
-      bool populates;
-      bool is_set;
-    };
-    static constexpr std::pair<std::string_view, Variant> variants[]{
-        {"json_to_record", {oid::json, false, false}},        {"jsonb_to_record", {oid::jsonb, false, false}},
-        {"json_to_recordset", {oid::json, false, true}},      {"jsonb_to_recordset", {oid::jsonb, false, true}},
-        {"json_populate_record", {oid::json, true, false}},   {"jsonb_populate_record", {oid::jsonb, true, false}},
-        {"json_populate_recordset", {oid::json, true, true}}, {"jsonb_populate_recordset", {oid::jsonb, true, true}}};
-    const auto variant = look_up(variants, name);
-    if (!variant) return false;
-    const std::vector<Value> arguments = bind_arguments(binder_, given, scope_);
-    const Value* const base = variant->populates && !arguments.empty() ? &arguments.front() : nullptr;
+    static constexpr std::pair<std::string_view, std::string_view> without_base[]{
+        {"json_to_record", "json_populate_record"},
+        {"json_to_recordset", "json_populate_recordset"},
+        {"jsonb_to_record", "jsonb_populate_record"},
+        {"jsonb_to_recordset", "jsonb_populate_recordset"}};
+    const std::string_view function = look_up(without_base, name).value_or(name);
+    if (!populates_record(function)) return false;
+    std::vector<Value> arguments = bind_arguments(binder_, given, scope_);
+    if (function != name || arguments.empty()) arguments.insert(arguments.begin(), null_value());
     std::vector<NamedKind> fields;
-    for (const Node& column : definitions)
-      fields.push_back({std::string{column["colname"].text()}, declared_kind(binder_, column["typeName"])}), column.skip();
-    if (const auto of_type = base != nullptr ? record_fields(binder_.context.schema, base->kind) : nullptr) fields = *of_type;
-    if (arguments.size() != (variant->populates ? 2 : 1) || fields.empty())
-      stop("42601", "a column definition list is required for functions returning \"record\"", given.offset());
-    const Value json = convert(binder_, convert(binder_, arguments.back(), variant->type), oid::json);
-    from_.arguments.push_back(variant->is_set ? resolve(binder_, "json_array_elements", {json}, given.offset()) : json);
-    for (const NamedKind& field : fields) source_.columns.push_back({field.name, json_member(field, base)});
+    for (const Node& column : definitions) {
+      Kind kind = declared_kind(binder_, column["typeName"]);
+      kind.fields = record_fields(binder_.context.schema, kind);
+      fields.push_back({std::string{column["colname"].text()}, std::move(kind)}), column.skip();
+    }
+    Value& base = arguments.front();
+    if (fields.empty() && base.kind.fields) fields = *base.kind.fields;
+    if (fields.empty()) stop("42601", "a column definition list is required for functions returning \"record\"", given.offset());
+    if (base.kind.fields && base.kind.fields->size() != fields.size())
+      stop("42804", "function return row and query-specified return row do not match", given.offset());
+    std::vector<NamedKind> read = fields;
+    for (NamedKind& field : read)
+      if (has_object_numbers(field.kind.type)) field.kind = {.type = is_array(field.kind.type) ? oid::text_array : oid::text};
+    base = with_kind(as_one_value(base), record_kind(std::move(read)));
+    const Value records = resolve(binder_, function, std::move(arguments), given.offset());
+    add_rows({{records}, {{"", records.kind}}}, given);
+    for (size_t place = source_.columns.size() - fields.size(); const NamedKind& field : fields) {
+      Value& value = source_.columns[place++].value;
+      value = constrained(binder_, convert(binder_, value, field.kind.type), field.kind, given.offset());
+    }
     return true;
-  }
-
-  /// `base`: the record that has the fields which an object lacks; nullptr: there is none.
-  Value json_member(const NamedKind& field, const Value* base) {
-    const auto& [name, kind] = field;
-    const Value object = column_value(source_.id, "value", {.type = oid::json}, 0);
-    const char* const reader = is_json(kind.type)    ? "json_member_document"
-                               : is_array(kind.type) ? "json_member_array"
-                                                     : "json_member_words";
-    Value value = cast(binder_, resolve_implied(binder_, reader, {object, name}), {.type = kind.type, .modifier = kind.modifier});
-    if (base == nullptr || base->form == Form::null) return constrained(binder_, value, kind, value.offset);
-    std::array both{constrained(binder_, value, kind, value.offset), record_field(binder_.context.schema, *base, name)};
-    const Kind shared_kind = unify(binder_, both);
-    return node(Op::choice, shared_kind, {null_test(resolve_implied(binder_, "json_member", {object, name})), both[1], both[0]});
   }
 
   Binder& binder_;
@@ -190,7 +196,9 @@ class FunctionSource {
 
 Value bind_row_call(Binder& binder, const Node& node, Scope& scope) {
   std::vector<Value> given = bind_arguments(binder, node, scope);
-  return row_call_of(built_in_rows(binder, function_name(node), std::move(given), node.offset()), scope, node.offset());
+  const Value row =
+      row_call_of(built_in_rows(binder, function_name(node), std::move(given), node.offset()), scope, node.offset());
+  return populates_record(function_name(node)) ? constrained(binder, row, row.kind, node.offset()) : row;
 }
 
 Value bind_row_call(Binder&, const Node& node, Scope& scope, const UserCall& call) {

@@ -24,6 +24,8 @@ Source source_of(const sql::Table& table, const SourceId& id) {
              .type = type_of_composite(table.name),
              .table = table.id,
              .has_hidden = !id.empty()};
+  // SQLite has the columns of a partition in the order of its root.
+  if (!std::ranges::is_sorted(table.columns, {}, &sql::Column::id)) out.stars.clear();
   out.columns.reserve(table.columns.size());
   for (const sql::Column& column : table.columns) {
     const bool key = std::ranges::count(table.primary_key, column.id, &sql::KeyColumn::column) > 0;

@@ -35,6 +35,7 @@ struct Source {
   bool optional = false;                 // an outer join may find no row of it
   bool is_view = false;                  // that is changed: those of its columns that have a place are its table's
   bool scalar = false;                   // a function that returns single values, for which its name stands
+  std::vector<Column> defaults = {};     // of a changed view, by the names of the columns behind it
 
   /// Appends a column. `stored`: its name for SQLite; empty: the same.
   void add(const std::string& column, Kind kind, const std::string& stored = {});
@@ -55,6 +56,7 @@ struct Scope {
   const Node* results = nullptr;    // its select list, while the names there may stand for their values
   size_t aggregates = 0;            // that belong to this query so far, also within subqueries
   bool takes_rows = false;          // the clause that is being bound may call functions that return rows
+  bool has_sets = false;            // the query has GROUPING SETS
 
   /// Searches this scope, then those around it. `table` may be empty. nullptr: there is none. 42702.
   const Column* find(std::string_view table, std::string_view name, size_t offset);

@@ -13,14 +13,13 @@
 #include "pg/query/bind/resolutions.hpp"
 #include "pg/query/bind/results.hpp"
 #include "pg/query/bind/row_functions.hpp"
+#include "pg/query/bind/row_hashes.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/walk.hpp"
 
 namespace ddb::pg::queries {
 
 namespace {
-
-From bind_source(Binder& binder, const Node& item, Scope& scope);
 
 From bind_derived(Binder& binder, const Node& item, Scope& scope, Source& source) {
   Select inner = binder.query(item["subquery"], item["lateral"] ? &scope : scope.outer);
@@ -148,25 +147,26 @@ From bind_join(Binder& binder, const Node& item, Scope& scope) {
   return out;
 }
 
+}  // namespace
+
 From bind_source(Binder& binder, const Node& item, Scope& scope) {
   const Descent descent{binder.limits};
   if (item.is("JoinExpr")) return bind_join(binder, item, scope);
   const bool not_indexed = item["method"].back().text() == sqlite_mark;
-  const Node& given = not_indexed ? (item["args"].skip(), item["relation"]) : item;
-  if (!given.is("RangeVar") && !given.is("RangeSubselect") && !given.is("RangeFunction"))
-    unsupported(item.is("RangeTableSample") ? "TABLESAMPLE" : "XMLTABLE", item.offset());
+  const Node& given = item.is("RangeTableSample") ? item["relation"] : item;
+  if (!given.is("RangeVar") && !given.is("RangeSubselect") && !given.is("RangeFunction")) unsupported("XMLTABLE", item.offset());
   Source source;
   From out = given.is("RangeVar")         ? bind_relation(binder, given, source)
              : given.is("RangeSubselect") ? bind_derived(binder, given, scope, source)
                                           : bind_function_source(binder, given, scope, source);
   out.not_indexed = not_indexed;
+  if (not_indexed) item["args"].skip();
+  else if (item.is("RangeTableSample")) out = bind_sample(binder, item, std::move(out), source, scope);
   source.has_null_rows = !given.is("RangeFunction") &&
                          std::ranges::all_of(source.columns, [](const Column& one) { return one.value.kind.nullable; });
   add_source(binder, std::move(source), given["alias"], scope);
   return out;
 }
-
-}  // namespace
 
 std::vector<From> bind_from(Binder& binder, const Node& list, Scope& scope) {
   std::vector<From> out;

@@ -8,6 +8,7 @@
 #include "pg/query/bind/conversions.hpp"
 #include "pg/query/bind/expressions.hpp"
 #include "pg/query/bind/locks.hpp"
+#include "pg/query/bind/merge.hpp"
 #include "pg/query/bind/queries.hpp"
 #include "pg/query/bind/user_calls.hpp"
 #include "pg/query/bind/with.hpp"
@@ -44,7 +45,11 @@ Select StatementBinder::query(const Node& node, Scope* outer) {
   const size_t visible = commons.size();
   const bool reads = node.is("SelectStmt") || node.type().empty();  // the sides of a UNION have no type
   if (reads) bind_with(*this, node["withClause"], outer);
-  Select select = reads ? bind_query(*this, node, outer) : bind_change(*this, node, outer);
+  const bool merges = node.is("MergeStmt");
+  if (merges && (!limits.is_at_top() || context.is_stored())) stop("0A000", "MERGE is not supported within another statement");
+  Select select = reads    ? bind_query(*this, node, outer)
+                  : merges ? bind_merge(*this, node, merge.emplace())
+                           : bind_change(*this, node, outer);
   if (node["larg"] || node["valuesLists"]) bind_locks_of_combination(node, select);
   select.with.insert(select.with.begin(), commons.begin() + static_cast<ptrdiff_t>(visible), commons.end());
   select.recursive = select.recursive || node["withClause"]["recursive"];

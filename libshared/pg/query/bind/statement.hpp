@@ -4,6 +4,7 @@
 #include <cstddef>
 
 #include "pg/query/bind/binder.hpp"
+#include "pg/query/tree/change.hpp"
 
 namespace ddb::pg::queries {
 
@@ -18,6 +19,8 @@ class StatementBinder final : public Binder {
   Value expression(const Node& node, Scope& scope) override;
   Select query(const Node& node, Scope* outer) override;
   Value view_expression(const Node& node, Scope& scope, size_t size) override;
+
+  std::optional<Merge> merge;  // if the statement is one
 };
 
 }  // namespace ddb::pg::queries

@@ -93,7 +93,7 @@ Value value_of_query(Binder& binder, Select select, Op op) {
   Kind kind = select.targets.front().value.kind;
   // Releases have taken the first of several rows, if ORDER BY says which that is.
   select.single |= op == Op::subquery && !binder.context.strict && !select.order.empty() && !select.limit && !select.offset;
-  if (op == Op::array_query) kind = array_kind(kind);
+  if (op == Op::array_query) check_element_type(select.targets.front().value), kind = array_kind(kind);
   kind.nullable = op == Op::subquery, kind.table = 0, kind.explicit_collation = false;
   return completed({.op = op, .kind = std::move(kind), .query = shared(std::move(select))});
 }
@@ -131,6 +131,10 @@ Value bind_subquery(Binder& binder, const Node& node, Scope& scope) {
   if (wanted == 0) stop("0A000", "cannot compare rows of zero length", node.offset());
   const std::string_view symbol = node["operName"] ? node["operName"].back().text() : "=";
   return test_rows(binder, {std::move(left), symbol, kind == "ALL_SUBLINK", node.offset()}, std::move(select));
+}
+
+Value is_element_of(Binder& binder, const Value& value, const Value& array) {
+  return test_elements(binder, {value, "=", false, value.offset}, array);
 }
 
 Value bind_any_of_array(Binder& binder, const Node& node, Scope& scope) {

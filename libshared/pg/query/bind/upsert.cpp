@@ -7,6 +7,7 @@
 
 #include "pg/query/bind/assignments.hpp"
 #include "pg/query/bind/changed_relation.hpp"
+#include "pg/query/bind/changed_views.hpp"
 #include "pg/query/bind/conversions.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/null_keys.hpp"
@@ -66,15 +67,19 @@ ArbiterParts bind_conflict_target(Binder& binder, const sql::Table& table, const
   };
   const auto parameters = binder.parameters;
   ArbiterParts out;
-  for (const Node& part : target["indexElems"])
-    out.keys.push_back(part["name"] ? key_column(table, changed_column(table, part, scope)) : bind(part["expr"]));
+  for (const Node& part : target["indexElems"]) {
+    const Value key = part["name"] ? key_column(table, changed_column(table, part, scope)) : bind(part["expr"]);
+    if (key.op == Op::null || std::ranges::none_of(out.keys, [&](const Value& one) { return same(one, key); }))
+      out.keys.push_back(key);
+  }
   if (const Node& where = target["whereClause"]) out.conditions = conjuncts(bind(where));
   binder.parameters = parameters;  // the index's own expressions take the place of these
   target.skip();
   return out;
 }
 
-ArbiterParts bind_unique_index(Binder& binder, const sql::Table& table, const sql::Index& index, Scope& scope) {
+ArbiterParts bind_unique_index(Binder& binder, const sql::Table& table, const sql::Index& index) {
+  Scope scope{.sources = {source_of(table, table.name)}};
   const auto bind = [&](const std::string& stored) {
     const auto tree = binder.context.query_of_expression(stored, table);
     if (!tree) return null_value();
@@ -119,7 +124,7 @@ Upsert upsert_by_keys(Binder& binder, const sql::Table& table, const Node& targe
   std::vector<const sql::Index*> possible;
   for (const sql::Index& index : table.indexes) {
     if (!index.unique || (!partial && (!index.where.empty() || (!has_expression && !has_equal_nulls(index))))) continue;
-    const ArbiterParts own = bind_unique_index(binder, table, index, scope);
+    const ArbiterParts own = bind_unique_index(binder, table, index);
     if (std::ranges::is_permutation(own.keys, wanted.keys, is_same_part) && std::ranges::all_of(own.conditions, is_implied)) {
       if (certain == nullptr || (!certain->where.empty() && index.where.empty())) certain = &index;  // it has all rows
     } else if (index.where.empty() != partial && std::ranges::equal(own.keys, wanted.keys, may_be_same)) {
@@ -138,13 +143,15 @@ Upsert upsert_by_keys(Binder& binder, const sql::Table& table, const Node& targe
 
 Upsert bind_upsert(Binder& binder, const Node& clause, const sql::Table& table, Scope& scope) {
   const Node& target = clause["infer"];
-  if (scope.sources.front().is_view && (target || clause["targetList"]))
-    unsupported("this ON CONFLICT of a view", clause.offset(), "insert into its table");
   Upsert out = !target             ? Upsert{}
                : target["conname"] ? upsert_by_constraint(table, target["conname"].text(), target.offset(), binder.context.strict)
                                    : upsert_by_keys(binder, table, target, scope);
   if (clause["action"].text() == "ONCONFLICT_NOTHING") return out;
-  Source& excluded = scope.sources.emplace_back(source_of(table, excluded_source));
+  const auto is_proposed = [](const Node* reference) { return reference->peek("fields").at(0).text() == excluded_source; };
+  if (sql::same_name(table.name, excluded_source) && std::ranges::any_of(nodes_with(clause, "fields"), is_proposed))
+    unsupported("reading the proposed row of a table named excluded", clause.offset(), "rename the table");
+  Source& excluded = scope.sources.emplace_back(scope.sources.front().is_view ? as_excluded(scope.sources.front())
+                                                                              : source_of(table, excluded_source));
   // PostgreSQL finds a name without a table ambiguous; to SQLite it is the stored row's.
   excluded.name = excluded_source, excluded.joined = true;
   out.assignments = bind_assignments(binder, clause["targetList"], table, scope);

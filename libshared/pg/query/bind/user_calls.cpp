@@ -90,11 +90,12 @@ std::optional<int> fit_of(Binder& binder, const Callee& callee, const Node& call
       } else if (is_polymorphic(type)) {
         const bool of_array = is_polymorphic_array(type) && !spreads, of_range = type.ends_with("range");
         if (of_array   ? !is_array(has)
-            : of_range ? !is_range(has)
+            : of_range ? !(type.ends_with("multirange") ? is_multirange(has) : is_range(has))
                        : (type.contains("nonarray") && is_array(has)) || (type == "anyenum" && !is_enumeration(has)))
           return std::nullopt;
-        const Kind own = of_array ? element_kind(value.kind) : of_range ? Kind{.type = element_of_range(has)} : value.kind;
-        if (of_range) polymorphs[polymorph_of(type, true)] = {.type = has};
+        const uint32_t range = range_of_multirange(has);
+        const Kind own = of_array ? element_kind(value.kind) : of_range ? Kind{.type = element_of_range(range)} : value.kind;
+        if (of_range) polymorphs[polymorph_of(type, true)] = {.type = range};
         Kind& element = polymorphs[polymorph_of(type)];
         const auto shared = shared_type(element.type, own.type);
         if (!shared) return std::nullopt;
@@ -212,8 +213,11 @@ void note_call(Binder& binder, const Node& call, const Callee& callee, std::span
 /// pg_catalog is searched first, so its function also hides a user's that takes the same types. `fit`: of fit_of().
 bool is_built_in_better(Binder& binder, std::string_view name, const Callee& callee, int fit, std::span<const Value> given) {
   // Earlier releases lack these, so a function of such a name that a user has defined must go on being called.
-  static constexpr std::array<std::string_view, 4> of_pgcrypto{"crypt", "gen_random_bytes", "gen_salt", "hmac"};
-  if (std::ranges::count(of_pgcrypto, name) > 0) return false;
+  static constexpr auto added_later = std::to_array<std::string_view>(
+      {"crypt", "difference", "dmetaphone", "dmetaphone_alt", "gen_random_bytes", "gen_salt", "hmac", "levenshtein",
+       "levenshtein_less_equal", "metaphone", "soundex", "uuid_generate_v1mc", "uuid_generate_v3", "uuid_generate_v5", "uuid_nil",
+       "word_similarity"});
+  if (std::ranges::count(added_later, name) > 0) return false;
   // PostgreSQL has these only in extensions, so a user's namesake stands in for them.
   static constexpr auto of_extensions = std::to_array<std::string_view>(
       {"digest", "hstore", "show_trgm", "similarity", "unaccent", "uuid_generate_v1", "uuid_generate_v4"});
@@ -300,8 +304,8 @@ UserCall user_aggregate(Binder& binder, const Node& call, Choice choice) {
   const Node& step = tree->root()["targetList"].at(0)["val"]["funcname"];
   const auto steps = step ? binder.context.routines(step) : std::vector<Callee>{};
   const auto is_strict = [&](const Callee& one) { return one.strict && one.arguments.size() == arguments.size() + 1; };
-  static constexpr std::array lenient{"array_append",  "array_prepend", "array_cat", "array_remove",
-                                      "array_replace", "concat",        "concat_ws", "format"};
+  static constexpr std::array lenient{"array_append", "array_prepend", "array_cat", "array_remove", "array_replace",
+                                      "concat",       "concat_ws",     "format",    "int2_sum",     "int4_sum"};
   const bool takes_nulls = std::ranges::count(lenient, aggregate.step) > 0;
   callee.strict = steps.empty() ? !takes_nulls : std::ranges::any_of(steps, is_strict);
   arguments.push_back(aggregate.initial ? assigned(binder, untyped_constant(*aggregate.initial), state) : null_value());

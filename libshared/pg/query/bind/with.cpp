@@ -11,6 +11,8 @@
 #include "pg/query/bind/ordering.hpp"
 #include "pg/query/bind/queries.hpp"
 #include "pg/query/bind/results.hpp"
+#include "pg/query/bind/search_cycle.hpp"
+#include "pg/query/tree/correlation.hpp"
 #include "pg/query/tree/walk.hpp"
 #include "pg/type/system_relations.hpp"
 
@@ -64,12 +66,30 @@ std::vector<NamedKind> columns_of_part(const Node& part, const Select& select) {
   return out;
 }
 
-bool reads_part(const Select& select, const Common& part) {
-  bool found = false;
-  walk(select, {.from = [&](const From& from) {
-         return !(found = found || (from.shape == From::Shape::common && from.name == part.id));
-       }});
-  return found;
+/// 42P19: a step would not follow from the rows of the last one alone. Releases have taken outer joins that SQLite can run.
+void check_recursive_term(const Select& step, const Common& part) {
+  const auto forbid = [&](bool holds, std::string_view where) {
+    if (holds) stop("42P19", fmt::format("recursive reference to query \"{}\" must not appear {}", part.name, where));
+    return true;
+  };
+  const auto check_value = [&](const Value& value) {
+    return forbid(value.query && reads_of(part, *value.query) > 0, "within a subquery");
+  };
+  const auto check_join = [&](const From& join) {
+    const auto reads = [&](const auto& side, From::Join type) {
+      return (join.join == type || join.join == From::Join::full) && reads_of(part, {.from = {*side}}) > 0;
+    };
+    return forbid(reads(join.left, From::Join::right) || reads(join.right, From::Join::left), "within an outer join");
+  };
+  const auto check_query = [&](const Select& select) {
+    for (const Term& term : select.terms)
+      forbid(term.operation == Term::Operation::except && reads_of(part, *term.query) > 0, "within EXCEPT");
+    const auto aggregates = [](const Target& target) { return target.value.has(Trait::aggregate); };
+    return forbid(reads_directly(part, select) && std::ranges::any_of(select.targets, aggregates), "beside aggregate functions");
+  };
+  forbid(reads_of(part, step) > 1, "more than once");
+  walk(step, {.value = check_value, .select = check_query});
+  if (!is_row_by_row(part, step)) walk(step, {.from = check_join});
 }
 
 /// Where PostgreSQL refuses a step of a wider type, SQLite's dialect takes it. True: `start` has got such a type.
@@ -92,21 +112,25 @@ Select bind_recursion(Binder& binder, const Node& node, Common& part, Scope* out
     const Descent descent{binder.limits};
     part.columns = columns_of_part(node, start);
     for (NamedKind& column : part.columns) column.kind.nullable = true, column.kind.table = 0, column.kind.modifier = -1;
-    binder.commons.push_back(part);
+    binder.commons.push_back(as_seen_by_step(binder, node, part, start));
     step = binder.query(both["rarg"], outer);
     binder.commons.pop_back();
-    part.is_recursive = reads_part(step, part);
-    if (part.is_recursive && (step.shape != Select::Shape::plain || !step.with.empty()))
-      unsupported("a recursive term with a WITH or a set operation of its own", node.offset());
+    part.is_recursive = reads_of(part, step) > 0;
     const bool is_open = start.is_open() || step.is_open();
     if (!part.is_recursive || (!is_open && step.targets.size() != start.targets.size()))
       return combine(binder, both, std::move(start), std::move(step));
   } while (!step.is_open() && widen_start(binder, start, step));
+  check_recursive_term(step, part);
+  const bool is_typed = !start.is_open() && !step.is_open();
+  const auto converted = [&](Value value, size_t place) {
+    return convert(binder, std::move(value), part.columns[place].kind.type);
+  };
+  if (is_typed && step.shape != Select::Shape::plain) edit(binder, step, converted);
+  else if (is_typed)  // edit() might hide the part in a subquery
+    for (size_t i = 0; Target & target : step.targets) target.value = converted(std::move(target.value), i++);
+  if (is_typed && (node["search_clause"] || node["cycle_clause"])) bind_search_and_cycle(binder, node, part, start, step);
   Select out{.shape = Select::Shape::compound, .targets = start.targets};
-  for (size_t i = 0; !start.is_open() && !step.is_open() && i < out.targets.size(); ++i) {
-    out.targets[i].value = column_value({}, {}, part.columns[i].kind);
-    step.targets[i].value = convert(binder, std::move(step.targets[i].value), part.columns[i].kind.type);
-  }
+  for (size_t i = 0; is_typed && i < out.targets.size(); ++i) out.targets[i].value = column_value({}, {}, part.columns[i].kind);
   out.terms = {{.query = shared(std::move(start))}, {.query = shared(std::move(step)), .all = bool{both["all"]}}};
   return out;
 }
@@ -115,11 +139,19 @@ Select bind_part_query(Binder& binder, const Node& node, Common& part, Scope* ou
   const Node& query = node["ctequery"];
   if (!query.is("SelectStmt") && !binder.limits.is_at_top())
     stop("0A000", "WITH clause containing a data-modifying statement must be at the top level", node.offset());
-  const bool may_recur =
-      recursive && query["op"].text() == "SETOP_UNION" && !query["withClause"] && !query["sortClause"] && !query["lockingClause"];
+  const bool may_recur = recursive && query["op"].text() == "SETOP_UNION" && !query["sortClause"] && !query["lockingClause"];
+  const size_t visible = binder.commons.size();
+  if (may_recur && query["withClause"]) {
+    const Descent descent{binder.limits};
+    bind_with(binder, query["withClause"], outer);
+  }
   Select select = may_recur ? bind_recursion(binder, node, part, outer) : binder.query(query, outer);
   if (may_recur) bind_limit(binder, query, select, outer);
   else if (!select.change) resolve_results(binder, select);
+  select.with.insert(select.with.begin(), binder.commons.begin() + static_cast<ptrdiff_t>(visible), binder.commons.end());
+  binder.commons.resize(visible);
+  if (!part.is_recursive && (node["search_clause"] || node["cycle_clause"]))
+    stop("42601", "WITH query is not recursive", node.offset());
   return select;
 }
 
@@ -129,8 +161,6 @@ void bind_with(Binder& binder, const Node& clause, Scope* outer) {
   const bool recursive = bool{clause["recursive"]};
   for (const Node* const next : in_order_of_use(clause["ctes"], recursive)) {
     const Node& node = *next;
-    if (node["search_clause"] || node["cycle_clause"])
-      unsupported("SEARCH or CYCLE", node.offset(), "keep the path in an array, and sort by it or look into it");
     const std::string_view storage = node["ctematerialized"].text();
     Common part{.name = std::string{node["ctename"].text()}};
     part.id = id_of_part(binder, part.name);

@@ -134,7 +134,9 @@ class Printer {
     switch (value.op) {
       case Op::null: return put("NULL");
       case Op::number:
-      case Op::stored: return put(value.literal);
+      case Op::stored:
+        for (const Value& piece : operands) put(Tight{piece});
+        return put(value.literal);
       case Op::text: return put(sql::quote_text(value.literal));
       case Op::blob: return put("x'", value.literal, "'");
       case Op::parameter:
@@ -316,11 +318,11 @@ class Printer {
         break;
       default:
         if (!from.space.empty()) put(sql_name(from.space), ".");
-        put(sql_name(from.name), from.checks_policies ? sql::locked_clause() : "");
+        put(sql_name(from.name), from.view_path, from.checks_policies ? sql::locked_clause() : "");
     }
     const bool has_label =
         from.shape <= From::Shape::common && from.id == from.name && from.space.empty() && !from.checks_policies;
-    if (!from.id.empty() && !has_label) put(" AS ", sql_name(from.id));
+    if (!from.id.empty() && (!has_label || !from.view_path.empty())) put(" AS ", sql_name(from.id));
     if (from.not_indexed) put(" NOT INDEXED");
   }
 
@@ -337,7 +339,8 @@ class Printer {
     const Change& what = *select.change;
     put(word_for(what.verb, {"INSERT", "UPDATE", "DELETE"}),
         word_for(what.policy, {"", " OR ABORT", " OR FAIL", " OR IGNORE", " OR REPLACE", " OR ROLLBACK"}),
-        word_for(what.verb, {" INTO ", " ", " FROM "}), sql_name(what.target));
+        word_for(what.verb, {" INTO ", " ", " FROM "}), sql_name(what.target), what.view_path);
+    if (what.checks_policies) put(sql::locked_clause());
     if (what.rows && what.lists_columns) put(" "), names(what.columns);
     if (what.rows) put(" ", Outermost{*what.rows});
     else if (what.verb == Change::Verb::insert) put(" DEFAULT VALUES");
@@ -345,6 +348,7 @@ class Printer {
     list(" SET ", what.assignments);
     rows(select);
     if (!select.targets.empty()) put(" RETURNING "), results(select, false);
+    if (what.check) put(select.targets.empty() ? " RETURNING " : ", ", *what.check);
   }
 
   void add(const Upsert& upsert) {

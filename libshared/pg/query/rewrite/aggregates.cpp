@@ -58,7 +58,7 @@ class AggregateCall {
   /// orders behind the flags.
   Value sorted_as(std::string flags) const {
     for (const SortKey& key : keys_) flags += key.nulls_first ? (key.descending ? '-' : '<') : key.descending ? '>' : '+';
-    for (const SortKey& key : keys_) flags += "|" + order_of(key.value.kind);
+    for (const SortKey& key : keys_) flags += "|" + order_of(in_locale(rewriter_, key.value).kind);
     return text_constant(std::move(flags));
   }
   Value sorted(std::string_view function, std::vector<Value> head, const std::vector<Value>& arguments) const {
@@ -128,6 +128,7 @@ class AggregateCall {
     if (out.type() == oid::varchar) out.kind = bound_.kind;
     if (function == "sum") out.kind.exact = false;
     if (function == "pg_integer_sum") out.kind.is_integer_sum = true;
+    if (name.starts_with("range_")) return call("pg_fold_ranges", out.kind, {out.type(), out, name != "range_agg"});
     if (sorts && out.type() == oid::jsonb) return called("pg_jsonb", out, oid::jsonb);
     if (name == "sum" && scale >= 0) return called("pg_numeric", out, oid::numeric, {scale});
     if (is_real(out.type()) && (name.starts_with("stddev") || name.starts_with("var") || out.type() == oid::float4))
@@ -138,6 +139,8 @@ class AggregateCall {
   Value sorted_body(std::string_view function) {
     add_argument_keys();
     std::vector<Value> arguments = passed_to(rewriter_, *bound_.signature, given_);
+    if (bound_.signature->name == "percentile_cont")
+      return call("pg_interval_percentile", dynamic, {arguments[0], sorted(function, {sorted_as("")}, {arguments[1]})});
     if (function == "pg_pick_agg") std::swap(arguments[0], arguments[1]);
     const bool structured = bound_.signature->name == "json_agg" && (is_record(given_[0].type()) || is_array(given_[0].type()));
     return sorted(function, {sorted_as(fmt::format("{}{}", is_distinct() ? "D" : "", structured ? "n" : ""))}, arguments);
@@ -158,9 +161,16 @@ class AggregateCall {
     // SQLite 3.40 ignores the FILTER of a moving min() or max().
     if (clauses_.window && clauses_.filter && (function == "min" || function == "max"))
       first = call("iif", first.kind, {*std::exchange(clauses_.filter, std::nullopt), first, null_value()});
-    if (is_distinct() || name == "min" || name == "max") first = ordered(in_one_form(rewriter_, std::move(first)));
+    if (name == "min" || name == "max") first = ordered(in_locale(rewriter_, in_one_form(rewriter_, std::move(first))));
+    else if (is_distinct()) first = ordered(in_one_form(rewriter_, std::move(first)));
     if (name == "percentile_cont" && keys_.front().descending) arguments.push_back(integer_constant(1));
-    return plain(function, std::move(arguments));
+    const size_t place = name == "ntile" ? 0 : 1;  // of the number of rows or buckets, which SQLite cannot take as NULL
+    if (bound_.signature->role != Role::window || place >= arguments.size() || !arguments[place].kind.nullable ||
+        arguments[place].varies())
+      return plain(function, std::move(arguments));
+    const Value number = arguments[place];
+    arguments[place] = call("ifnull", number.kind, {number, 1});
+    return call("iif", dynamic, {null_test(number), null_value(), plain(function, std::move(arguments))});
   }
 
   Rewriter& rewriter_;

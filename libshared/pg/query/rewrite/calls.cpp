@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/assert.hpp"
+#include "pg/query/rewrite/collations.hpp"
 #include "pg/query/rewrite/comparisons.hpp"
 #include "pg/query/rewrite/forms.hpp"
 #include "pg/query/rewrite/held_values.hpp"
@@ -33,14 +34,25 @@ bool negates_integer(const Signature& signature, std::span<const Value> argument
   return negates && is_integer(signature.returns.front().second) && is_integer(arguments[0].type());
 }
 
+/// CET, EET, MET and WET are both abbreviations and zones with summer time. A function means the abbreviation, but the stored expressions of
+/// releases up to 0.4.0 mean the zone, so the abbreviation gets a mark.
+Value as_zone_name(Value name) {
+  if (name.form != Form::constant) return called("regexp_replace", name, oid::text, {"(?i)^[cemw]et$", "abbreviation \\&"});
+  const auto is = [&](std::string_view one) { return sql::equal_nocase(name.literal, one); };
+  return is("CET") || is("EET") || is("MET") || is("WET") ? text_constant("abbreviation " + name.literal) : name;
+}
+
 Value in_wanted_form(const Rewriter& rewriter, const Signature& signature, size_t place, Value value) {
   if (signature.name == "json_build_object")
     return place % 2 == 1 ? as_json(rewriter, std::move(value)) : as_text(resolved(rewriter, std::move(value)));
+  if (value.type() == oid::text && signature.name == (place == 2 ? "date_trunc" : place == 6 ? "make_timestamptz" : "timezone"))
+    return as_zone_name(std::move(value));
   switch (signature.wanted_at(place)) {
     case pseudo::any:
     case pseudo::value: return resolved(rewriter, std::move(value));
-    case pseudo::shown: return as_shown(std::move(value));
-    case pseudo::in_text: return as_text(std::move(value));
+    case pseudo::shown:
+      return signature.role == Role::scalar ? in_styles(rewriter, as_shown(value), value.kind) : as_shown(value);
+    case pseudo::in_text: return in_styles(rewriter, as_text(value), value.kind);
     case pseudo::in_json: return as_json(rewriter, std::move(value));
     case pseudo::element: return as_element(std::move(value));
     case pseudo::array: return signature.is_implied ? value : with_kind(in_one_form(rewriter, value), value.kind);
@@ -67,29 +79,9 @@ Value with_prefix_range(Value matches, const Value& text, const Value& pattern) 
   return conjunction({matches, infix(text, Operator::greater_equal, start), infix(text, Operator::less, behind_prefix(start))});
 }
 
-/// True if the collation of a bound call knows only the letters of ASCII.
-bool has_ascii_collation(const Value& bound) {
-  Kind derived;
-  for (const Value& operand : bound.operands) derive_collation(derived, operand.kind);
-  return derived.ascii_case;
-}
-
-/// SQLite's own lower() and upper() are those of such a collation.
-Value body_by_collation(const Value& bound, std::vector<Value> passed) {
-  const std::string_view name = bound.signature->name;
-  const auto usual = [&]() -> Value { return std::move(function_body(*bound.signature, passed).front()); };
-  if ((name != "lower" && name != "upper" && name != "~~*") || !has_ascii_collation(bound)) return usual();
-  if (name != "~~*") return call(name, oid::text, std::move(passed));
-  std::vector<Value> conditions;
-  if (passed[0].op == Op::column && !bound.varies()) conditions.push_back(usual());  // an index of trigrams finds these
-  for (Value& text : passed) text = called("lower", text, oid::text);
-  conditions.push_back(call("pg_like", oid::boolean, std::move(passed)));
-  return conjunction(std::move(conditions));
-}
-
 /// The field of extract() tells the scale.
 Value with_scale_of_field(const Value& part, const std::string& field, uint32_t type) {
-  if (field == "julian") return called("pg_numeric", part, oid::numeric);
+  if (field == "julian" || field.empty()) return called("pg_numeric", part, oid::numeric);
   const int scale = type == oid::date ? 0 : field == "second" || field == "epoch" ? 6 : field == "milliseconds" ? 3 : 0;
   return called("pg_numeric", part, oid::numeric, {scale});
 }
@@ -133,7 +125,7 @@ Value rewrite_function(Rewriter& rewriter, const Value& bound, std::vector<Value
     });
   }
   if (signature.name == "to_json" && !arguments[0].kind.nullable) return as_json(rewriter, std::move(arguments[0]));
-  Value out = result_of(signature, arguments, body_by_collation(bound, passed_to(rewriter, signature, arguments)));
+  Value out = result_of(signature, arguments, body_by_collation(rewriter, bound, passed_to(rewriter, signature, arguments)));
   if (signature.is_implied) out.kind.nullable = bound.kind.nullable;
   if (signature.name == "pg_domain") out.kind.nullable = arguments[0].kind.nullable && arguments.size() < 4;  // NOT NULL
   if (bound.symbol == Operator::logical_not) return negated(out);

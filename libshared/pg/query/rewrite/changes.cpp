@@ -80,6 +80,7 @@ bool may_reread_table(const Change& bound) {
 
 bool has_single_key(const sql::Table& table) {
   const auto& key = table.declared_key();
+  if (table.identity.kind == sql::ObjectKind::partition && key[0].column == sql::rowid_column) return false;  // its view has none
   return key.size() == 1 &&
          (table.clustering != sql::Clustering::primary_key || table.primary_key.empty() || table.column(key[0].column)->not_null);
 }
@@ -90,7 +91,8 @@ void move_sources_into_where(Select& erase, const sql::Table& table, const std::
   const Value key = by_key ? key_values(table, table.declared_key(), table.name).front() : integer_constant(1);
   Select rows = select_from({keeping(key, table, {}, kept)}, std::exchange(erase.from, {}));
   rows.where = erase.where;
-  if (by_key) rows.from.insert(rows.from.begin(), From{.id = table.name, .name = table.name});
+  if (by_key)
+    rows.from.insert(rows.from.begin(), From{.id = table.name, .name = table.name, .view_path = erase.change->view_path});
   erase.where = by_key ? in_query(key, std::move(rows)) : scalar_query(std::move(rows), {});
 }
 
@@ -109,6 +111,7 @@ Select rewrite_change(Rewriter& rewriter, const Select& bound) {
   if (change->rows) rewrite_inserted_rows(rewriter, *change);
   if (change->upsert) rewrite_upsert(rewriter, bound, *change->upsert);
   auto [targets, kept] = rewrite_returning(rewriter, *change);
+  if (change->check) change->check = targets.back().value, targets.pop_back();
   out.targets = std::move(targets);
   // Only with FROM does SQLite compute all new values before it changes a row.
   if (out.from.empty() && (!kept.empty() || may_reread_table(*bound.change))) out.from.push_back(subquery_source(select_of({1})));
@@ -116,7 +119,7 @@ Select rewrite_change(Rewriter& rewriter, const Select& bound) {
   if (change->verb != Change::Verb::update || kept.empty()) return out;
   if (std::ranges::any_of(change->assignments, [](const Assignment& one) { return one.columns.size() > 1; }))
     unsupported("RETURNING of another table's column or of changed rows, where a subquery sets several columns,",
-                bound.targets.front().value.offset);
+                bound.change->assignments.front().value.offset);
   Value& first = change->assignments.front().value;
   first = keeping(first, *change->table, change->assignments, kept);
   return out;

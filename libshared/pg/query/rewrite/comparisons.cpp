@@ -91,6 +91,8 @@ void compare_texts(const Rewriter& rewriter, Value& left, Value& right, bool equ
     if (side->type() == oid::bpchar) side->kind.type = oid::text;
   }
   left.kind.collation = derived.collation, left.kind.fields = record_fields(rewriter.context.schema, left.kind);
+  left.kind.ascii_case = derived.ascii_case;
+  if (!equality) left = in_locale(rewriter, std::move(left));
   if (right.type() == oid::jsonb) right = ordered(std::move(right));
   const auto inherits = [](const Value& side) { return side.has(Trait::collate) && without_collation(side).op == Op::collate; };
   if (!order_of(left.kind).empty() && (!equality || has_several_texts(left.kind))) left = ordered(std::move(left));
@@ -155,7 +157,14 @@ Value compared(const Rewriter& rewriter, Value left, Operator symbol, Value righ
           between(*column, called("pg_citext_bound", *other, oid::text, {0}), called("pg_citext_bound", *other, oid::text, {1})));
   const bool orders = symbol == Operator::less || symbol == Operator::less_equal || symbol == Operator::greater ||
                       symbol == Operator::greater_equal;
+  const bool orders_rows = orders && left.form == Form::row && right.form == Form::row && !left.operands.empty();
+  const bool begins_with_column = orders_rows && left.operands[0].form == Form::column && !right.operands[0].varies();
   compare(rewriter, left, right, !orders);
+  // SQLite bounds an index by the first field of a row only if that has no COLLATE.
+  if (begins_with_column && left.operands[0].op == Op::collate) {
+    const bool is_above = symbol == Operator::greater || symbol == Operator::greater_equal;
+    all.push_back(infix(left.operands[0], is_above ? Operator::greater_equal : Operator::less_equal, right.operands[0]));
+  }
   if (all.empty()) return infix(left, symbol, right);
   all.push_back(infix(left, symbol, right));
   return conjunction(std::move(all));
@@ -184,7 +193,7 @@ Value conform(Value value, const Kind& form) {
   if (form.exact) value = as_exact(std::move(value));
   if (form.modifier < 0 && value.form != Form::null) value = with_spaces(std::move(value));
   value = checked(std::move(value));
-  value.kind.modifier = form.modifier, value.kind.collation = form.collation;
+  value.kind.modifier = form.modifier, value.kind.collation = form.collation, value.kind.ascii_case = form.ascii_case;
   return value;
 }
 

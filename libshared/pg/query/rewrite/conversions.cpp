@@ -61,16 +61,25 @@ Value as_composite(const Value& text, uint32_t type, bool keeps_zeros) {
   return keeps_zeros ? called(function, text, type, {type, 1}) : called(function, text, type, {type});
 }
 
-Value converted_to_string(Value value, uint32_t type) {
+/// A name has 63 bytes at most. Without ddb.strict it has any number, as the names in SQLite's dialect have.
+Value within_name(const Rewriter& rewriter, Value value) {
+  const bool has_names = value.type() == oid::name || value.type() == oid::name_array;
+  const bool is_cut = value.form == Form::null || (value.form == Form::constant && value.type() == oid::name);
+  if (!has_names || is_cut || !rewriter.context.strict) return value;
+  return called("pg_as", value, value.type(), {type_of(value.type()).name});
+}
+
+Value converted_to_string(const Rewriter& rewriter, Value value, uint32_t type) {
   const uint32_t from = value.type();
-  if (type == oid::character && is_string(from)) return called("substr", value, type, {1, 1});
+  if (type == oid::character && is_string(from)) return called("pg_char", called("pg_char_number", value, oid::int4), type);
+  if (type == oid::character && is_integer(from)) return called("pg_char", checked(value), type);
   // Its column has a collation, which an expression loses.
   if (from == oid::citext) value = infix(as_atom(value), Operator::concatenate, "", from);
   if (type == oid::bpchar) value.kind.table = 0;  // only a column of that type is known to have no spaces at its end
   if (is_string(from)) return retyped(as_text(std::move(value)), type);
   if (is_number(from) && !is_real(from) && value.form == Form::constant) return text_constant(std::move(value.literal), type);
   const bool has_own_order = !order_of(value.kind).empty();
-  value = as_text(std::move(value));
+  value = in_styles(rewriter, as_text(value), value.kind);
   // Numbers become texts so, and a column loses its affinity.
   if (value.type() != oid::text) value = with_affinity(value, "text", type);
   value.kind = {.type = type, .nullable = value.kind.nullable};
@@ -106,6 +115,7 @@ Value converted_to_array(const Rewriter& rewriter, Value value, uint32_t type) {
 Value fitted_to_column(const Rewriter& rewriter, Value value, const Kind& kind, std::string_view declared) {
   const uint32_t type = kind.type;
   if (value.form == Form::null) return value;
+  value = within_name(rewriter, std::move(value));
   if (is_bits(type)) return called("pg_fitted_bits", value, type, {type, kind.modifier});
   if (type == oid::numeric) return stored_numeric(std::move(value), kind);
   if (has_numeric_ends(type) && declared_type(declared).drops_zeros)
@@ -144,6 +154,11 @@ Value of_string(const Rewriter& rewriter, const Value& value, uint32_t type) {
   if (is_range(type))
     return call(has_numeric_ends(type) ? "pg_exact_range" : "pg_range", Kind{.type = type, .nullable = value.kind.nullable},
                 {type, value});
+  if (is_multirange(type))
+    return call("pg_multirange", Kind{.type = type, .nullable = value.kind.nullable}, {range_of_multirange(type), value});
+  // Stored expressions, and those that may find their indexes, have to read what releases took for JSON.
+  if (is_json(type) && is_string(value.type()) && !value.has(Trait::column) && !rewriter.context.is_stored())
+    return called("pg_as", value, type, {type_of(type).name});
   if (is_search(type)) return called(type_of(type).name, value, type);
   if (is_object_number(type)) return called("pg_" + words_of(type), with_affinity(value, "text", oid::text), type);
   if (is_bits(type)) return called("pg_bits", value, type);
@@ -177,22 +192,28 @@ Value convert(const Rewriter& rewriter, Value value, uint32_t type) {
     value.name = "pg_localtimestamp";  // which need not parse the moment again
     return retyped(std::move(value), type);
   }
-  if (is_string(type)) return converted_to_string(std::move(value), type);
+  if (is_string(type)) return converted_to_string(rewriter, std::move(value), type);
+  if (from == oid::character && type == oid::int4) return called("pg_char_number", value, type);
+  if (from == oid::inet && type == oid::cidr) return called("pg_network", value, type);
   if (is_string(from)) {
     const bool lacks_zone = type == oid::date || type == oid::time || type == oid::timestamp;
-    value = without_spaces(std::move(value));
+    value = type == oid::xml ? with_spaces(std::move(value)) : without_spaces(std::move(value));
     return of_string(rewriter, lacks_zone ? called("pg_without_zone", value, oid::text) : value, type);
   }
   if (is_number(from) && is_number(type)) return converted_to_number(rewriter, std::move(value), type);
   if (is_array(from) && is_array(type)) return converted_to_array(rewriter, std::move(value), type);
   if (is_record(from) && is_record(type))
     return type == oid::record ? value : of_string(rewriter, checked(std::move(value)), type);
+  if (from == regproc && is_integer(type) && value.op == Op::call && value.name == "pg_function_name")
+    return retyped(value.operands[0], type);  // its name may be that of several
   if (from == regproc && is_integer(type)) return called("pg_function_number", value, type);
   if (from == oid::regconfig && is_integer(type)) return called("pg_config_number", value, type);
-  if (is_integer(from) && (type == oid::regconfig || type == regproc)) return of_string(rewriter, value, type);
+  if (is_integer(from) && type == regproc) return called("pg_function_name", convert(rewriter, value, oid::oid), type, {0});
+  if (is_integer(from) && type == oid::regconfig) return of_string(rewriter, value, type);
   if (is_integer(from) && type == oid::boolean) return of_string(rewriter, checked(std::move(value)), type);
   if (is_bits(from) && is_integer(type)) return called("pg_bits_number", value, type, {8 * type_of(type).size});
   const auto is_whole = [](uint32_t one) { return is_integer(one) || is_object_number(one); };
+  if ((from == oid::int2 || from == oid::int4) && is_object_number(type)) value = convert(rewriter, std::move(value), oid::oid);
   if ((is_whole(from) && is_whole(type)) || (from == oid::boolean && is_number(type))) {
     value = retyped(checked(std::move(value)), is_whole(type) ? type : oid::int4);
     return value.form = value.form == Form::constant ? Form::computed : value.form, convert(rewriter, std::move(value), type);
@@ -217,7 +238,7 @@ Value convert(const Rewriter& rewriter, Value value, uint32_t type) {
     return convert(rewriter, convert(rewriter, std::move(value), oid::jsonb), type);
   if (is_real(from) && type == oid::money) return convert(rewriter, convert(rewriter, std::move(value), oid::numeric), type);
   if (is_number(from) && (is_json(type) || type == oid::interval))
-    return of_string(rewriter, converted_to_string(std::move(value), oid::text), type);
+    return of_string(rewriter, converted_to_string(rewriter, std::move(value), oid::text), type);
   if ((is_plain(from) || is_json(from) || from == oid::uuid) && type == oid::bytea) return with_affinity(value, "BLOB", type);
   if (is_plain(from) && type == oid::boolean) return infix(as_number(std::move(value)), Operator::not_equal, 0);
   return of_string(rewriter, value, type);
@@ -226,7 +247,7 @@ Value convert(const Rewriter& rewriter, Value value, uint32_t type) {
 Value cast(const Rewriter& rewriter, Value value, const Kind& type) {
   if (is_bits(type.type) && is_integer(value.type()))
     return called("pg_number_bits", checked(value), type.type, {std::max(type.modifier, 1)});
-  value = convert(rewriter, std::move(value), type.type);
+  value = within_name(rewriter, convert(rewriter, std::move(value), type.type));
   if (type.modifier < 0 || value.form == Form::null || type.modifier == value.kind.modifier) return value;
   if (is_array(type.type))
     return called("pg_array_cast", value, type.type, {type_of(type.type).element, type_of(type.type).element, type.modifier});

@@ -39,11 +39,11 @@ Value rewrite_case(Rewriter& rewriter, const Value& bound) {
 }
 
 /// greatest() and least(), of values in one form.
-Value extreme_among(const std::string& name, const Kind& kind, std::vector<Value> values) {
+Value extreme_among(const Rewriter& rewriter, const std::string& name, const Kind& kind, std::vector<Value> values) {
   if (kind.exact) return call("pg_numeric_" + name, kind, std::move(values));
   if (kind.type == oid::jsonb)
     for (Value& value : values) value = ordered(std::move(value));
-  const std::string order = order_of(kind);
+  const std::string order = order_of(in_locale(rewriter, {.kind = kind}).kind);
   if (order.empty()) return call(name, kind, std::move(values));
   values.insert(values.begin(), text_constant(order));
   return call("pg_" + name, kind, std::move(values));
@@ -53,7 +53,7 @@ Value rewrite_pick(const Rewriter& rewriter, const Value& bound, std::vector<Val
   const std::string& name = bound.name;
   Kind kind = unify(rewriter, std::span{values}.subspan(name == "iif" ? 1 : 0));
   kind.fields = bound.kind.fields;
-  if (name == "greatest" || name == "least") return extreme_among(name, kind, std::move(values));
+  if (name == "greatest" || name == "least") return extreme_among(rewriter, name, kind, std::move(values));
   if (name == "coalesce" && values.size() == 1) return values.front();
   if (name == "coalesce") kind.nullable = std::ranges::all_of(values, [](const Value& value) { return value.kind.nullable; });
   if (name == "min" || name == "max") values.front() = ordered(std::move(values.front()));

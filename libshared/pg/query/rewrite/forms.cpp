@@ -7,9 +7,9 @@
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/refusal.hpp"
 #include "pg/type/array.hpp"
-#include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/datetime.hpp"
+#include "pg/type/styled_text.hpp"
 
 namespace ddb::pg::queries {
 
@@ -132,7 +132,7 @@ Value as_shown(Value value) {
   const uint32_t type = value.type();
   if (value.form == Form::null) return value;
   if (type == oid::timestamptz) return called("pg_local", value, oid::text);
-  if (type == oid::timestamptz_array || type == oid::tstzrange || type == oid::box_array)
+  if (type == oid::timestamptz_array || range_of_multirange(type) == oid::tstzrange || type == jsonpath || type == oid::box_array)
     return called("pg_local", value, oid::text, {type});
   if (type == regclass) return called("pg_relation", value, oid::text);
   if (is_object_number(type)) return called(type == oid::regtype ? "pg_type_words" : "pg_" + words_of(type), value, oid::text);
@@ -149,6 +149,20 @@ Value as_text(Value value) {
   return as_shown(std::move(value));
 }
 
+static bool has_styled_part(const Kind& kind, const Styles& styles) {
+  if (!kind.fields) return is_styled(kind.type, styles);
+  return std::ranges::any_of(*kind.fields, [&](const NamedKind& one) { return has_styled_part(one.kind, styles); });
+}
+
+/// A statement is translated again when the styles change. A view is not, so it asks for those of times whenever it runs.
+Value in_styles(const Rewriter& rewriter, Value text, const Kind& kind) {
+  const Destination& context = rewriter.context;
+  const Styles styles =
+      context.view ? Styles{.dates = Styles::Dates::sql, .intervals = Styles::Intervals::iso} : context.zone.styles();
+  if (context.is_stored() || context.is_loose() || text.form == Form::null || !has_styled_part(kind, styles)) return text;
+  return called("pg_local", text, oid::text, {record_shape(context.schema, record_kind({{"", kind}}))});
+}
+
 std::string order_of_field(const Kind& kind) {
   if (!has_several_texts(kind) || (kind.type == oid::numeric && kind.modifier >= 0)) return {};
   if (!kind.fields) return kind.type == oid::numeric ? "pg_numeric" : order_of(kind);
@@ -163,16 +177,16 @@ bool has_several_texts(const Kind& kind) {
   const uint32_t type = is_array(kind.type)   ? type_of(kind.type).element
                         : is_range(kind.type) ? element_of_range(kind.type)
                                               : kind.type;
-  const bool by_collation = !kind.collation.empty() && language_collation(kind.collation).empty();
+  const bool by_collation = !kind.collation.empty() && !sql::has_byte_equality(kind.collation);
   const bool has_signed_zeros = is_array(kind.type) && is_real(type);
   return has_signed_zeros || type == oid::numeric || type == oid::interval || type == oid::jsonb || type == oid::citext ||
-         has_numeric_ends(type) || by_collation;
+         has_numeric_ends(range_of_multirange(type)) || by_collation;
 }
 
 std::string order_of(const Kind& kind) {
   if (kind.fields) return "pg_record" + full_order_of(kind);
   if (kind.exact) return "decimal";
-  if (kind.type == oid::jsonb) return "pg_json";
+  if (kind.type == oid::jsonb && kind.collation.empty()) return "pg_json";
   if (kind.type == oid::bpchar && kind.modifier < 4 && kind.table == 0 && kind.collation.empty()) return "RTRIM";
   return kind.type == oid::unknown ? std::string{} : collation_of(kind);
 }
@@ -186,6 +200,12 @@ Value ordered(Value value) {
     value = with_kind(with_affinity(value, "text", oid::jsonb), value.kind);
   const std::string order = order_of(value.kind);
   return order.empty() ? without_collation(std::move(value)) : collated(std::move(value), order);
+}
+
+Value in_locale(const Rewriter& rewriter, Value value) {
+  if (rewriter.context.schema.collations.empty() || rewriter.context.is_loose()) return value;
+  value.kind = with_locale(rewriter.context.schema, std::move(value.kind));
+  return value;
 }
 
 Value without_collation(Value value) {

@@ -26,6 +26,8 @@ Value of_element(Value element, const Kind& kind);
 Value as_shown(Value value);
 /// As a cast to text has it.
 Value as_text(Value value);
+/// Has the text of a value of this kind follow the session's Styles. Expressions of tables and indexes keep the default ones.
+Value in_styles(const Rewriter& rewriter, Value text, const Kind& kind);
 
 /// Values may be equal although their texts differ: 1.0 and 1.00, a day and 24 hours, and records with such fields.
 bool has_several_texts(const Kind& kind);
@@ -35,6 +37,8 @@ std::string order_of_field(const Kind& kind);
 std::string order_of(const Kind& kind);
 /// For ORDER BY, GROUP BY, DISTINCT, and the left side of a comparison. It stays the same value.
 Value ordered(Value value);
+/// Before ordered() or order_of(), where the order counts and not only what is equal: with_locale() of its kind.
+Value in_locale(const Rewriter& rewriter, Value value);
 /// SQLite passes a COLLATE from within an expression on to all of it. This undoes that.
 Value without_collation(Value value);
 

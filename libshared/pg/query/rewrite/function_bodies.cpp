@@ -6,6 +6,7 @@
 #include "base/assert.hpp"
 #include "pg/query/rewrite/forms.hpp"
 #include "pg/query/tree/build.hpp"
+#include "pg/query/tree/callee.hpp"
 #include "pg/query/tree/walk.hpp"
 #include "pg/type/scan.hpp"
 #include "sql/parse/lexer.hpp"
@@ -19,7 +20,18 @@ bool compares_by_value(std::string_view function, const Kind& element) {
   static constexpr std::array<std::string_view, 7> functions{"pg_array_contains", "pg_array_within", "pg_array_overlaps",
                                                              "array_remove",      "array_replace",   "array_position",
                                                              "array_positions"};
-  return std::ranges::count(functions, function) > 0 && has_several_texts({.type = element.type, .fields = element.fields});
+  return std::ranges::count(functions, function) > 0 && has_several_texts(element);
+}
+
+/// With anonymous records in place of composite types, so that a connection without the schema knows all fields.
+std::vector<NamedKind> anonymous_fields(const Kind& record) {
+  std::vector<NamedKind> out = record.fields ? *record.fields : std::vector<NamedKind>{};
+  for (auto& [name, kind] : out) {
+    if (!kind.fields) continue;
+    const Kind inner = record_kind(anonymous_fields(kind));
+    kind = is_array(kind.type) ? array_kind(inner) : inner;
+  }
+  return out;
 }
 
 /// The table is a part of the program, so a body that does not parse is a bug.
@@ -72,6 +84,7 @@ class BodyParser {
 
   Value operand() {
     if (take("$T")) return integer_constant(instance_.range);
+    if (take("$K")) return text_constant(kinds_text(anonymous_fields(instance_.element)));
     if (take("$")) return arguments_[static_cast<size_t>(take_before(" ,;)").front() - '1')];
     if (take("- ")) return prefixed(Operator::minus, operand());
     if (take("+ ")) return prefixed(Operator::plus, operand());
@@ -99,7 +112,8 @@ class BodyParser {
     std::vector<Value> all(arguments_.begin(), arguments_.end());
     const Kind& element = instance_.element;
     if (!compares_by_value(name, element)) return call(name, dynamic, std::move(all));
-    all.push_back(element.fields ? text_constant(order_of_field(element)) : integer_constant(element.type));
+    all.push_back(element.fields || !element.collation.empty() ? text_constant(order_of_field(element))
+                                                               : integer_constant(element.type));
     return call(std::string{name} + "_as", dynamic, std::move(all));
   }
 

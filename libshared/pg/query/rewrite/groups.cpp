@@ -147,8 +147,9 @@ std::optional<Value> repeated_key(const Rewriter& rewriter, const Value& bound) 
 }
 
 Value rewrite_grouping(const Rewriter& rewriter, const Value& bound) {
-  const Frame& frame = *rewriter.frame;
-  DDB_ASSERT(frame.groups.has_value());
+  const Frame* const owner = owner_of(rewriter, bound.source);
+  if (owner == nullptr || !owner->reads_groups()) stop("42803", "grouping operations are not allowed here", bound.offset);
+  const Frame& frame = *owner;
   std::vector branches{column_value(frame.groups->id, set_column)};
   for (int64_t number = 0; const std::vector<size_t>& set : frame.groups->sets) {
     int64_t bits = 0;

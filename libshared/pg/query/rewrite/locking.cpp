@@ -92,6 +92,10 @@ std::optional<LockingQuery> LockPlan::begin(const Rewriter& rewriter, const Sele
   const From* const from = locked_table(rewriter, bound, lock);
   if (from == nullptr) return std::nullopt;
   const sql::Table& table = *from->table;
+  if (table.identity.kind == sql::ObjectKind::partition && table.primary_key.empty()) {  // its view has no rowids
+    if (!never_waits(lock)) return std::nullopt;
+    unsupported("SKIP LOCKED or NOWAIT on a partition of a table without a primary key", from->offset, "read that table");
+  }
   LockingQuery out{
       .table = table.name, .wait = lock.wait, .slot = ++slots_, .keys = key_values(table, table.declared_key(), from->id)};
   const auto is_fixed = [&](const Value& key) { return bound.where && fixes_column(*bound.where, key); };

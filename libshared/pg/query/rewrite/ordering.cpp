@@ -84,7 +84,11 @@ std::vector<SortKey> rewrite_sort_keys(Rewriter& rewriter, const Select& bound, 
 }
 
 std::vector<SortKey> sorting(const Rewriter& rewriter, std::vector<SortKey> keys) {
-  for (SortKey& key : keys) key.value = ordered(resolved(rewriter, std::move(key.value)));
+  for (SortKey& key : keys) {
+    key.value = in_locale(rewriter, resolved(rewriter, std::move(key.value)));
+    if (!key.value.kind.collation.empty()) key.value = with_kind(without_spaces(key.value), key.value.kind);
+    key.value = ordered(std::move(key.value));
+  }
   return keys;
 }
 

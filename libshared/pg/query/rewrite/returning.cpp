@@ -23,6 +23,7 @@ class ReturningRewrite {
 
   Returning run() {
     out_.targets = rewriter_.frame->bound.targets;
+    if (change_.check) out_.targets.push_back({"", *change_.check});
     for (Target& target : out_.targets) {
       if (is_own_column(target.value)) continue;
       target.value = resolved(rewriter_, rewriter_.value(after_change(target.value)));
@@ -145,7 +146,7 @@ class ReturningRewrite {
 }  // namespace
 
 Returning rewrite_returning(Rewriter& rewriter, const Change& change) {
-  if (rewriter.frame->bound.targets.empty()) return {};
+  if (rewriter.frame->bound.targets.empty() && !change.check) return {};
   rewriter.returning = &change;
   Returning out = ReturningRewrite{rewriter, change}.run();
   rewriter.returning = nullptr;

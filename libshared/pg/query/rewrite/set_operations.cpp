@@ -42,6 +42,7 @@ Select rewrite_values(Rewriter& rewriter, const Select& bound) {
     out.targets[place].value.kind = unify(rewriter, column);
     for (size_t row = 0; row < column.size(); ++row) out.rows[row].push_back(without_collation(std::move(column[row])));
   }
+  if (out.targets.empty()) out.rows.assign(out.rows.size(), {null_value()});
   for (Value& first : out.rows.front())  // SQLite would name the column after it
     if (first.type() == oid::boolean || (first.form != Form::constant && first.form != Form::null))
       first = prefixed(Operator::plus, first);

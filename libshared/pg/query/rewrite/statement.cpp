@@ -27,12 +27,12 @@ Select StatementRewriter::statement(const Select& bound, size_t rows_max) {
     for (Target& target : select.targets) target.value = shown(std::move(target.value), 0);
     return select;
   }
+  std::vector<Common> parts = std::exchange(select.with, {});  // those that change rows must stay at the top
+  if (select.targets.empty() && select.shape != Select::Shape::plain) select = wrapped(*this, std::move(select));
   if (select.shape == Select::Shape::plain) {
     if (rows_max > 0 && !select.limit && !select.single) select.limit = integer_constant(static_cast<int64_t>(rows_max));
     if (select.targets.empty()) select.targets.push_back({std::string{no_columns}, text_constant("")});
   }
-  if (select.targets.empty()) stop("0A000", "a combination of queries without columns is not supported", 0);
-  std::vector<Common> parts = std::exchange(select.with, {});  // those that change rows must stay at the top
   edit(*this, select, shown);
   select.with = std::move(parts), select.recursive = bound.recursive;
   return select;

@@ -13,6 +13,7 @@
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/correlation.hpp"
 #include "pg/query/tree/walk.hpp"
+#include "pg/type/collation.hpp"
 
 namespace ddb::pg::queries {
 
@@ -97,7 +98,7 @@ Value compared_with_sole_row(Rewriter& rewriter, const Value& bound) {
 Value compared_with_extremes(Rewriter& rewriter, const Value& left, Operator symbol, bool all, Value each, const Select& rows) {
   derive_collation(each.kind, left.kind);
   const auto against = [&](const Value& value, std::string_view function) {
-    Value extreme = value_from(aggregate_over(function, each.kind, {ordered(each)}), rows);
+    Value extreme = value_from(aggregate_over(function, each.kind, {ordered(in_locale(rewriter, each))}), rows);
     extreme.kind.table = 0;
     return compared(rewriter, value, symbol, std::move(extreme));
   };
@@ -124,7 +125,8 @@ Value tested_for_each(Rewriter& rewriter, const Value& test, bool all, const Sel
 bool is_searched_as_text(const Value& left, const Value& array) {
   const uint32_t element = type_of(array.type()).element;
   const bool has_one_text = is_integer(element) ? is_integer(left.type()) : element == oid::text && left.type() == oid::text;
-  return has_one_text && left.form != Form::column && array.form == Form::column;
+  return has_one_text && left.form != Form::column && array.form == Form::column && !is_nondeterministic(left.kind.collation) &&
+         !is_nondeterministic(array.kind.collation);
 }
 
 /// A volatile array has to name a column. The compared one is best, because the role may lack the right to read others.
@@ -138,7 +140,10 @@ Value array_of_each_row(Rewriter& rewriter, const Value& bound, std::span<const 
 }  // namespace
 
 Value rewrite_subquery(Rewriter& rewriter, const Value& bound) {
+  std::vector<Value> given = rewritten_operands(rewriter, bound);
+  if (!bound.operands.empty()) std::swap(rewriter.each, given);
   Select select = inner_query(rewriter, *bound.query);
+  if (!bound.operands.empty()) std::swap(rewriter.each, given);
   if (bound.op == Op::subquery) return sole_value(rewriter, *bound.query, std::move(select));
   if (bound.op == Op::exists) {
     edit(rewriter, select, [](Value value, size_t) {
@@ -158,8 +163,6 @@ Value rewrite_quantified(Rewriter& rewriter, const Value& bound) {
   const bool all = quantifier == Quantifier::all, compares = bound.symbol != Operator::none;
   const bool is_in = bound.symbol == (all ? Operator::not_equal : Operator::equal);
   const Value& last = bound.operands[bound.operands.size() - 1];
-  if ((compares ? last : bound).has(Trait::window))  // it would move into the subquery
-    unsupported("a window function in this ANY or ALL", bound.offset, "compute it in a subquery");
   std::vector<Value> left;
   if (compares)
     for (const Value& part : compared_parts(bound.operands[0])) left.push_back(rewriter.value(part));

@@ -23,9 +23,7 @@ Value range_key(Value key) {
 }
 
 /// `place`: of the offset in the statement.
-Value range_offset(const Value& offset, uint32_t key, const Zone& zone, size_t place) {
-  if (offset.op == Op::number && offset.literal == "9e999")
-    unsupported("an infinite offset of a RANGE", place, "write UNBOUNDED");
+Value range_offset(const Value& offset, uint32_t key, size_t place) {
   if (is_integer(key) || is_real(key) || key == dynamic) return checked(offset);
   // SQLite takes only operators and parameters there.
   if (key == oid::numeric && offset.form != Form::constant &&
@@ -36,9 +34,7 @@ Value range_offset(const Value& offset, uint32_t key, const Zone& zone, size_t p
   if (key == oid::numeric) return number_constant(Decimal::of(offset.literal)->times(Decimal{range_units}).text(), oid::numeric);
   constexpr int64_t day = 86'400 * range_units;
   const Interval length = *interval_of(offset.literal);
-  const bool days_differ = key == oid::timestamptz && zone.offset(9000 * day) != zone.offset(9180 * day);
-  if (length.months != 0 || (length.days != 0 && days_differ))
-    unsupported("a RANGE of months, or of days in a time zone with summer time,", place, "give it in hours");
+  if (key == oid::time || key == oid::timetz) return integer_constant(length.microseconds, oid::int8);
   return integer_constant(length.days * day + length.microseconds, oid::int8);
 }
 
@@ -52,11 +48,11 @@ Window rewrite_window(Rewriter& rewriter, const Window& bound) {
   for (Window::Edge* const edge : {&out.start, &out.end}) {
     if (!edge->offset) continue;
     const Value& given = *edge->offset;
+    if (given.has(Trait::subquery)) unsupported("a subquery in this offset of a frame", given.offset, "pass it as a parameter");
     // A sum of integers needs no check here, and SQLite would take none.
     const bool widens = given.op == Op::conversion && is_integer(given.operands[0].type()) && given.type() == oid::numeric;
     const Value offset = rewriter.value(widens && given.operands[0].form != Form::constant ? given.operands[0] : given);
-    edge->offset = by_range ? range_offset(offset, bound.order.front().value.type(), rewriter.context.zone, given.offset)
-                            : as_number(offset);
+    edge->offset = by_range ? range_offset(offset, bound.order.front().value.type(), given.offset) : as_number(offset);
   }
   if (by_range) out.order.front().value = range_key(resolved(rewriter, std::move(out.order.front().value)));
   out.order = sorting(rewriter, std::move(out.order));

@@ -10,6 +10,8 @@
 #include "pg/query/rewrite/set_operations.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/change.hpp"
+#include "pg/query/tree/correlation.hpp"
+#include "pg/query/tree/table_functions.hpp"
 #include "pg/query/tree/walk.hpp"
 #include "sql/parse/effects.hpp"
 
@@ -53,10 +55,63 @@ Select with_distinct_steps(Rewriter& rewriter, const Common& part, Select start,
   return out;
 }
 
+/// Runs the recursive term once for all rows of a step, which are packed into one value:
+///
+///   WITH RECURSIVE s(found) AS (SELECT (SELECT pg_rows(*) FROM start)
+///                               UNION ALL SELECT (SELECT pg_rows(*) FROM step of pg_lateral(s.found)) FROM s WHERE found IS NOT NULL)
+///   SELECT r.* FROM s, pg_lateral(s.found) AS r
+///
+/// Without ALL a second column has the rows of all earlier steps.
+Select with_whole_steps(Rewriter& rewriter, const Common& part, Select start, Select step, bool all) {
+  if (start.is_open() || step.is_open() || part.columns.empty())
+    unsupported("this recursive term without known columns", std::string_view::npos);
+  const SourceId id = rewriter.aliases.add("pg_steps");
+  const From steps{.shape = From::Shape::common, .id = id, .name = id};
+  const Value found = column_value(id, "pg_step"), seen = column_value(id, "pg_seen");
+  const auto unpacked = [&](const Value& rows) {
+    const SourceId own = rewriter.aliases.add("pg_rows");
+    Select out;
+    for (const auto& [name, kind] : part.columns) out.targets.push_back({name, column_value(own, name, kind)});
+    out.from = {table_function(lateral_function(out.names()), {rows}, own)};
+    return out;
+  };
+  const auto packed = [&](Select rows) {
+    rows = wrapped(rewriter, std::move(rows));
+    std::vector<Value> row;
+    for (const Target& target : rows.targets) row.push_back(conform(target.value, part.columns[row.size()].kind));
+    return scalar_query(select_from({with_clauses(call("pg_rows", dynamic, std::move(row)))}, rows.from), {});
+  };
+  const auto without = [&](Select rows, const Value& others) {
+    if (all) return rows;
+    return combine(rewriter, {.query = {}, .operation = Term::Operation::except}, std::move(rows), unpacked(others));
+  };
+  Mapper mapper;
+  mapper.from = [&](const From& from) {
+    return from.shape == From::Shape::common && from.name == part.id ? subquery_source(unpacked(found), from.id)
+                                                                     : mapped(from, mapper);
+  };
+  const Value known = all ? seen : with_affinity(infix(seen, Operator::concatenate, found), "BLOB", dynamic);
+  Select first = select_of({packed(without(std::move(start), null_value())), blob_constant("")});
+  Select next = select_from({packed(without(mapped(std::move(step), mapper), known)), known}, {steps});
+  next.where = null_test(found, true);
+  Select both{.shape = Select::Shape::compound,
+              .terms = {{shared(std::move(first))}, {.query = shared(std::move(next)), .all = true}}};
+
+  Select out = unpacked(found);
+  out.from.insert(out.from.begin(), steps);
+  out.from.back().join = From::Join::cross;  // or SQLite computes all steps before a LIMIT can end them
+  out.with = {
+      {.name = id, .id = id, .columns = {{found.name}, {seen.name}}, .query = shared(std::move(both)), .is_recursive = true}};
+  out.recursive = true;
+  return out;
+}
+
 /// All rows must have one form, whatever the recursive term computes.
 Select rewrite_recursion(Rewriter& rewriter, Common part) {
   const auto bound = std::exchange(part.query, nullptr);
   const Term& last = bound->terms.back();
+  const size_t visible = rewriter.commons.size();
+  rewrite_with(rewriter, *bound);
   Select start = rewriter.query(*bound->terms.front().query);
   edit(rewriter, start, [&](Value value, size_t) {
     value = as_result(rewriter, std::move(value));
@@ -69,9 +124,12 @@ Select rewrite_recursion(Rewriter& rewriter, Common part) {
   Select step = rewriter.query(*last.query);
   rewriter.commons.pop_back();
   const bool numbers_steps = step.distinct && last.all && !start.is_open() && !step.is_open();
-  Select both = numbers_steps ? with_distinct_steps(rewriter, part, std::move(start), std::move(step))
-                              : combine(rewriter, last, std::move(start), std::move(step));
+  Select both = !is_row_by_row(part, step) ? with_whole_steps(rewriter, part, std::move(start), std::move(step), last.all)
+                : numbers_steps            ? with_distinct_steps(rewriter, part, std::move(start), std::move(step))
+                                           : combine(rewriter, last, std::move(start), std::move(step));
   limit(rewriter, *bound, both);
+  both.with.insert(both.with.begin(), rewriter.commons.begin() + static_cast<ptrdiff_t>(visible), rewriter.commons.end());
+  rewriter.commons.resize(visible);
   return both;
 }
 

@@ -24,7 +24,8 @@ std::string Callee::stored_name() const {
 
 bool is_polymorphic(std::string_view type) {
   return is_polymorphic_array(type) || type == "anyelement" || type == "anynonarray" || type == "anyenum" ||
-         type == "anycompatible" || type == "anycompatiblenonarray" || type == "anyrange" || type == "anycompatiblerange";
+         type == "anycompatible" || type == "anycompatiblenonarray" || type == "anyrange" || type == "anycompatiblerange" ||
+         type == "anymultirange" || type == "anycompatiblemultirange";
 }
 
 std::string aggregate_part(const std::string& function, size_t arguments) {

@@ -41,6 +41,18 @@ struct Change {
   std::shared_ptr<const Select> rows = {};  // nullptr: DEFAULT VALUES
   std::vector<Assignment> assignments = {};
   std::optional<Upsert> upsert = {};
+  std::string view_path = {};       // the mark of a sql::ViewPath, if the client has named a view of the table
+  std::optional<Value> check = {};  // fails for a new row that a CHECK OPTION refuses; it is printed as the last result
+  bool checks_policies = false;     // a visible row that a policy keeps from the change is an error, as in MERGE
+};
+
+/// What a bound MERGE has besides its query. See MergePlan of steps.hpp.
+struct Merge {
+  Change target;
+  /// Their values are DEFAULTs, columns of the table, and parameters that are numbered as in MergePlan::Step.
+  std::vector<Change> actions = {};
+  std::vector<Value> keys = {};  // the columns that find one row
+  Value seen = {};               // packs the columns of the table that the query reads
 };
 
 /// Returns the parts of a primary key or of an index, as this source has them.

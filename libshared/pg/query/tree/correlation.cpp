@@ -34,6 +34,23 @@ std::set<SourceId> sources_read(const Value& value) {
 
 std::set<SourceId> sources_read(const Select& select) { return free_sources(select); }
 
+size_t reads_of(const Common& part, const Select& select) {
+  size_t count = 0;
+  walk(select, {.from = [&](const From& from) {
+         return count += from.shape == From::Shape::common && from.name == part.id ? 1 : 0, true;
+       }});
+  return count;
+}
+
+bool reads_directly(const Common& part, const Select& select) {
+  return std::ranges::any_of(leaves_of(select.from),
+                             [&](const From* one) { return one->shape == From::Shape::common && one->name == part.id; });
+}
+
+bool is_row_by_row(const Common& part, const Select& step) {
+  return reads_directly(part, step) && !step.has_own_clauses() && !step.aggregates && !step.windows;
+}
+
 std::vector<const From*> leaves_of(std::span<const From> from) {
   std::vector<const From*> out;
   for (const From& one : from) add_leaves(one, out);

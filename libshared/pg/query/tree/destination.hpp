@@ -22,6 +22,7 @@ struct Destination {
   bool view = false;  // the query is stored, and other clients may run it
   Stored stored = Stored::no;
   bool in_definition = false;  // it is a part of one, such as a CHECK or a policy
+  bool strict = false;         // ddb.strict
 
   bool is_stored() const { return stored != Stored::no; }
   bool is_loose() const { return stored == Stored::loosely; }

@@ -19,5 +19,7 @@ std::span<const TablePart> function_table();
 std::span<const TablePart> sqlite_function_table();
 /// Of functions that only the binder names: for syntax such as subscripts, and for calls with rules of their own.
 std::span<const TablePart> implied_function_table();
+/// The lines of operator_functions.cpp.
+std::span<const std::string_view> operator_function_table();
 
 }  // namespace ddb::pg::queries

@@ -12,9 +12,10 @@ Instance instance_of(const Signature& signature, std::span<const Value> argument
   for (size_t i = 0; i < arguments.size(); ++i) {
     const Kind& kind = arguments[i].kind;
     const uint32_t wanted = signature.wanted_at(i);
-    if (wanted == pseudo::range) out.range = kind.type;
+    const bool has_ranges = wanted == pseudo::range || wanted == pseudo::multirange;
+    if (has_ranges) out.range = range_of_multirange(kind.type);
     if (out.element.type != oid::unknown && (out.element.fields || !kind.fields)) continue;
-    if (wanted == pseudo::range) out.element = {.type = element_of_range(kind.type)};
+    if (has_ranges) out.element = {.type = element_of_range(out.range)};
     if (wanted == pseudo::array) out.element = element_kind(kind);
     if (wanted == pseudo::element || wanted == pseudo::value) out.element = kind;
   }
@@ -27,6 +28,7 @@ Kind returned_kind(const Signature& signature, std::span<const Value> arguments,
   Kind kind{.type = type, .exact = type == oid::numeric};
   if (type == pseudo::array) kind = array_kind(element);
   if (type == pseudo::range) kind.type = range;
+  if (type == pseudo::multirange) kind.type = multirange_of(range);
   if (type == pseudo::element)
     kind = {.type = element.type, .exact = element.type == oid::numeric, .fields = element.fields, .domain = element.domain};
   if (type == pseudo::value) kind = element, kind.nullable = true, kind.table = 0, kind.domain.clear();

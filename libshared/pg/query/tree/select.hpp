@@ -99,6 +99,7 @@ struct From {
 
   std::vector<NamedKind> columns = {};  // bound: of a relation that is no plain table
   bool ordinality = false;              // bound: a last column numbers the rows of its functions
+  std::string view_path = {};           // the mark of a sql::ViewPath, if a changed view reads it
   bool not_indexed = false;
   bool is_locked = false;           // FOR UPDATE or a weaker form applies to this relation
   bool checks_policies = false;     // those for UPDATE, because it is locked

@@ -26,7 +26,8 @@ uint32_t type_in_table(std::string_view word, uint32_t of_family) {
       {"dynamic", dynamic},        {"plain", pseudo::plain},    {"shown", pseudo::shown},
       {"tojson", pseudo::in_json}, {"totext", pseudo::in_text}, {"anyvalue", pseudo::value},
       {"any", pseudo::any},        {"anyarray", pseudo::array}, {"anyelement", pseudo::element},
-      {"anyrange", pseudo::range}, {"regclass", regclass},      {"jsonpath", jsonpath}};
+      {"anyrange", pseudo::range}, {"regclass", regclass},      {"anymultirange", pseudo::multirange},
+      {"regrole", regrole},        {"regproc", regproc},        {"regnamespace", regnamespace}};
   if (word.size() == 1) return of_family;
   if (word.ends_with("[]")) return array_type_of(type_in_table(word.substr(0, word.size() - 2), of_family)).oid;
   if (const auto type = std::ranges::find(types(), word, &Type::name); type != types().end()) return type->oid;
@@ -64,7 +65,7 @@ Signature read_signature(std::string_view line, Role role, uint32_t of_family) {
 /// Adds a line for each of the names of `line`, and for each choice among its argument types.
 void expand(std::string line, std::deque<std::string>& out) {
   const size_t open = line.find('('), bar = line.find('|', open);
-  if (line.find(' ') < open) {
+  if (line.find(' ') < open || line.contains("$N")) {
     for (std::string_view names{line.data(), open}; !names.empty();) {
       const std::string_view name = take_until(names, " ");
       std::string one = fmt::format("{}{}", name, line.substr(open));
@@ -101,7 +102,7 @@ std::vector<Signature> read_table(std::span<const TablePart> table, std::deque<s
 
 }  // namespace
 
-bool is_operator(std::string_view name) { return name.front() < 'a' || name.front() > 'z' ? name.front() != '_' : false; }
+bool is_operator(std::string_view name) { return name.find_first_not_of("+-*/<>=~!@#%^&|`?") == name.npos; }
 
 bool is_built_in(std::string_view name) {
   static constexpr auto others = std::to_array<std::string_view>(
@@ -148,6 +149,21 @@ std::span<const Signature> implied_signatures_of(std::string_view name) {
     std::vector<Signature> read = read_table(implied_function_table(), lines);
     for (Signature& one : read) one.is_implied = true;
     return read;
+  }();
+  return std::ranges::equal_range(all, name, {}, &Signature::name);
+}
+
+std::span<const Signature> operator_signatures_of(std::string_view name) {
+  static const std::vector<Signature> all = [] {
+    std::vector<Signature> out;
+    for (std::string_view line : operator_function_table()) {
+      Signature one{};
+      for (std::string_view words = take_until(line, ": "); !words.empty(); ++one.required)
+        one.takes.push_back(type_in_table(take_until(words, " "), oid::unknown));
+      while (!line.empty()) one.name = take_until(line, " "), one.sql = take_until(line, ", "), out.push_back(one);
+    }
+    std::ranges::stable_sort(out, {}, &Signature::name);
+    return out;
   }();
   return std::ranges::equal_range(all, name, {}, &Signature::name);
 }

@@ -17,7 +17,7 @@ namespace ddb::pg::queries {
 /// What a signature may say instead of a type.
 namespace pseudo {
 constexpr uint32_t shown = 1, in_json = 2, in_text = 3, value = 4, plain = 6, any = 2276, array = 2277, element = 2283,
-                   range = 3831;
+                   range = 3831, multirange = 4537;
 }  // namespace pseudo
 
 struct Signature {
@@ -31,6 +31,8 @@ struct Signature {
   std::string_view sql = {};  // its body, which ../rewrite/function_bodies.hpp parses
   bool is_implied = false;    // it is in implied_function_table()
 
+  /// PostgreSQL has it, and ddb does not.
+  bool is_refused() const { return sql == "refused"; }
   /// Returns the type of the argument at this place.
   uint32_t wanted_at(size_t place) const { return takes[std::min(place, takes.size() - 1)]; }
 };
@@ -44,6 +46,8 @@ std::span<const Signature> signatures();
 std::span<const Signature> signatures_of(std::string_view name);
 std::span<const Signature> sqlite_signatures_of(std::string_view name);
 std::span<const Signature> implied_signatures_of(std::string_view name);
+/// Of a function behind an operator, such as int4pl. Its `sql` is that operator, and it tells no result.
+std::span<const Signature> operator_signatures_of(std::string_view name);
 
 /// With how many arguments lines call the SQL function of this name, where that is all their SQL; -1: with any number.
 std::set<int> argument_counts(std::string_view sql_function);

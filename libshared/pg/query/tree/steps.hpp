@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "pg/query/tree/change.hpp"
 #include "pg/query/tree/select.hpp"
 
 namespace ddb::pg::queries {
@@ -33,6 +34,50 @@ struct LockingQuery {
 
   /// Returns the condition for `slot` that leaves only so many rows. Their keys are the parameters from `parameter` on.
   Value condition(size_t rows, size_t parameter) const;
+};
+
+/// MERGE runs as one query, which joins, chooses an action for each row and computes its values, and then as changes that only store them.
+///
+///   MERGE INTO t USING s ON t.id = s.id WHEN MATCHED THEN UPDATE SET n = t.n + s.n WHEN NOT MATCHED THEN INSERT VALUES (s.id, s.n)
+///
+///   SELECT CASE WHEN t.id IS NOT NULL THEN [0, [t.id, t.n], [t.id, t.n + s.n]]
+///               WHEN t.id IS NULL THEN [1, NULL, [s.id, s.n]] END FROM s LEFT JOIN t ON t.id = s.id
+///   UPDATE t SET n = ?2 WHERE t.id = ?1
+///   INSERT INTO t VALUES (?1, ?2)
+///
+/// Brackets stand for pg_one_row(). A result has the number of the action, what the query has seen of the row, and the action's
+/// parameters in one or more packs.
+struct MergePlan {
+  /// A statement in two forms. The key of a matched row comes first among its values.
+  struct Step {
+    std::string one = {};   // takes the values of one row as parameters
+    std::string many = {};  // takes packed rows as its only parameter
+    size_t fixed = 0;       // those must agree in so many of their first values
+    Change::Verb verb = Change::Verb::update;
+  };
+  std::vector<Step> actions = {};
+  /// Takes a key and what was seen of its row. Counts the rows that are still so.
+  Step check = {};
+  size_t key_size = 0;
+  bool is_temporary = false;
+  bool has_triggers = false;
+  bool has_policies = false;
+  bool calls_use_table = false;  // a volatile function of the query may read or write it
+};
+
+/// A query whose results call a function that changes the schema, which it can only while no cursor is open (RT5).
+///
+///   SELECT sum(drop_table(name)) FROM t    -->    SELECT name FROM t;  SELECT drop_table(?1);  SELECT sum(c0) FROM pg_lateral(?1)
+///
+/// All three have the statement's own parameters first.
+struct CallPlan {
+  struct Step {
+    std::string sql = {};
+    size_t parameters = 0;
+  };
+  Step rows = {};
+  Step each = {};  // takes the values of one of these rows
+  Step rest = {};  // takes the results of `each` as packed rows
 };
 
 /// A part of a WITH that has INSERT, UPDATE or DELETE among its parts. SQLite has none such, so they run as statements of their own.

@@ -14,6 +14,7 @@
 #include "sql/parse/schema.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/row/module.hpp"
+#include "sql/row/spill_queue.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 
@@ -92,12 +93,15 @@ constexpr size_t rows_bytes_max = size_t{256} << 20;  // of one query
 
 // pg_rows(): rows one behind the other, each after its length.
 
+void append_encoded(Bytes& rows, BytesView row) {
+  const auto size = static_cast<uint32_t>(row.size());
+  rows.append(reinterpret_cast<const char*>(&size), sizeof size).append(row);
+}
+
 void append_row(Bytes& rows, int count, sqlite3_value** values) {
   std::vector<codec::ValueView> cells;
   for (int i = 0; i < count; ++i) cells.push_back(sql::view_of(values[i]));
-  const Bytes row = codec::encode_row(0, cells);
-  const auto size = static_cast<uint32_t>(row.size());
-  rows.append(reinterpret_cast<const char*>(&size), sizeof size).append(row);
+  append_encoded(rows, codec::encode_row(0, cells));
 }
 
 void add_row(sqlite3_context* context, int count, sqlite3_value** values) {
@@ -215,6 +219,14 @@ std::string lateral_function(const std::vector<std::string>& columns) {
 int add_rows_aggregate(sqlite3* db) {
   return sqlite3_create_function_v2(db, "pg_rows", -1, SQLITE_UTF8, nullptr, nullptr, add_row, give_rows, nullptr) |
          sqlite3_create_function_v2(db, "pg_one_row", -1, SQLITE_UTF8, nullptr, give_one_row, nullptr, nullptr, nullptr);
+}
+
+void add_packed_row(Bytes& rows, std::span<const codec::Value> row) { append_encoded(rows, sql::pack_values(row)); }
+
+Result<std::vector<codec::Value>> unpacked_row(const codec::ValueView& packed) {
+  const auto* const blob = std::get_if<codec::BlobView>(&packed);
+  if (blob == nullptr || blob->bytes.size() < sizeof(uint32_t)) return codec::damaged_cells();
+  return sql::unpack_values(blob->bytes.substr(sizeof(uint32_t)));
 }
 
 std::string lent_function(const std::vector<std::string>& columns) {

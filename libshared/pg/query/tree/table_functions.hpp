@@ -29,6 +29,10 @@ std::string unnest_function(size_t arrays, const std::vector<std::string>& colum
 std::string lateral_function(const std::vector<std::string>& columns);
 /// pg_rows(), an aggregate: all rows of a query in one value. pg_one_row() makes such a value of its arguments. SQLite's code.
 int add_rows_aggregate(sqlite3* db);
+/// Appends a row to a value of pg_rows().
+void add_packed_row(Bytes& rows, std::span<const codec::Value> row);
+/// Returns the arguments of pg_one_row(). Errors: bad_data.
+Result<std::vector<codec::Value>> unpacked_row(const codec::ValueView& packed);
 
 /// The function that reads a trigger's transition table. Its argument is the handle of LentRows, so no other gateway can run it.
 std::string lent_function(const std::vector<std::string>& columns);

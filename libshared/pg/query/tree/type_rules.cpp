@@ -4,9 +4,11 @@
 #include <array>
 #include <map>
 
+#include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -95,12 +97,15 @@ bool is_convertible(uint32_t from, uint32_t to) {
 }
 
 std::string collation_of(const Kind& kind) {
-  if (!kind.collation.empty()) return queries::is_array(kind.type) ? kind.collation + "[]" : kind.collation;
+  const bool by_bytes =
+      kind.collation.empty() || (sql::LanguageName::parse(kind.collation) && !sorts_by_language(kind.collation));
+  if (!by_bytes) return queries::is_array(kind.type) ? kind.collation + "[]" : kind.collation;
   const uint32_t type = kind.type;
   if (type == oid::interval) return "pg_interval";
   if (type == oid::timetz) return "pg_timetz";
   if (type == oid::citext) return "pg_citext";
   if (is_range(type)) return is_text(element_of_range(type)) ? "pg_text_range" : "pg_range";
+  if (is_multirange(type)) return "pg_multirange";
   if (type == oid::inet || type == oid::cidr) return "pg_networks";
   if (is_enumeration(type)) return enumeration_collation(type);
   if (type_of(type).category != 'A') return {};
@@ -153,7 +158,6 @@ std::string words_of(uint32_t type) {
     case regclass: return "regclass";
     case regnamespace: return "regnamespace";
     case regrole: return "regrole";
-    case jsonpath: return "jsonpath";
     default: return std::string{type_of(type).words};
   }
 }
@@ -174,6 +178,8 @@ std::shared_ptr<const std::vector<NamedKind>> record_fields(const sql::Schema& s
                    {.type = declared.oid == oid::unknown ? oid::text : declared.oid,
                     .modifier = declared.modifier,
                     .domain = declared.domain}});
+    if (const sql::Table* const table = schema.collations.empty() ? nullptr : schema.find_table(composite->name))
+      copy_collation(out.back().kind, kind_of(table->find_column(name)->type, true));
     out.back().kind.fields = record_fields(schema, out.back().kind, outer);
   }
   return std::make_shared<const std::vector<NamedKind>>(std::move(out));
@@ -239,6 +245,37 @@ void copy_collation(Kind& result, const Kind& from) {
 void derive_collation(Kind& result, const Kind& operand) {
   if (result.explicit_collation || (!operand.explicit_collation && !result.collation.empty())) return;
   if (operand.explicit_collation || operand.ascii_case || !operand.collation.empty()) copy_collation(result, operand);
+  else if (operand.type == oid::name) result.ascii_case = true;  // the type has the collation "C"
+}
+
+void set_collation(Kind& kind, std::string_view order) {
+  kind.ascii_case = has_ascii_case(order);
+  kind.collation = kind.ascii_case ? "" : order;
+}
+
+std::string chosen_collation(const Kind& kind) { return kind.ascii_case && kind.collation.empty() ? "C" : kind.collation; }
+
+Kind with_locale(const sql::Schema& schema, Kind kind) {
+  const auto* const locale = schema.collations.empty() ? nullptr : default_collation(schema);
+  if (locale == nullptr || !sorts_by_language(locale->order) || kind.ascii_case || !kind.collation.empty()) return kind;
+  const uint32_t type = is_array(kind.type) ? type_of(kind.type).element : kind.type;
+  if (const auto known = record_fields(schema, kind)) {
+    std::vector<NamedKind> fields = *known;
+    for (NamedKind& field : fields) field.kind = with_locale(schema, std::move(field.kind));
+    kind.fields = record_kind(std::move(fields)).fields;
+  } else if (type == oid::jsonb) {
+    kind.collation = "pg_record{}" + locale->order;
+  } else if (is_string(type) && type != oid::name && type != oid::character) {
+    sql::LanguageName language = sql::LanguageName::parse(locale->order).value();
+    language.folds_case = type == oid::citext;
+    kind.collation = language.text();
+  }
+  return kind;
+}
+
+std::string text_order(const sql::Schema& schema, const Kind& kind) {
+  const bool is_plain_text = kind.type == oid::text || kind.type == oid::varchar || kind.type == oid::bpchar;
+  return is_plain_text ? collation_of(with_locale(schema, kind)) : "";
 }
 
 }  // namespace ddb::pg::queries

@@ -36,7 +36,7 @@ struct Kind {
   bool nullable = true;
   bool exact = false;               // TY1
   bool is_integer_sum = false;      // an exact numeric that a view shows to SQLite's clients as an integer
-  std::string collation = {};       // of a text; empty: by its bytes
+  std::string collation = {};       // of a text, a sql::LanguageName; empty: the database's, or bytes with `ascii_case`
   uint64_t table = 0;               // whose column it is, as it stands there; zero: of none
   int16_t place = 0;                // among its columns, from 1
   bool explicit_collation = false;  // a COLLATE within this expression has chosen `collation`
@@ -138,5 +138,14 @@ void copy_collation(Kind& result, const Kind& from);
 /// Gives `result` the collation of one more of its operands: an explicit one comes before an implicit one, and that before the
 /// default (PostgreSQL 15, section 24.2.1). Of two with the same rank the first stays.
 void derive_collation(Kind& result, const Kind& operand);
+/// Gives it an order that find_collation() has returned (../../type/collation.hpp).
+void set_collation(Kind& kind, std::string_view order);
+/// The inverse of set_collation().
+std::string chosen_collation(const Kind& kind);
+/// Gives the database's order to the texts that have no collation, also within arrays, records and jsonb. Only for sorting: equal
+/// values are the same without it.
+Kind with_locale(const sql::Schema& schema, Kind kind);
+/// The order of a text, by its collation or the database's; empty: by its bytes.
+std::string text_order(const sql::Schema& schema, const Kind& kind);
 
 }  // namespace ddb::pg::queries

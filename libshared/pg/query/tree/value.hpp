@@ -51,7 +51,8 @@ enum class Op : uint8_t {
   scalar,       // (`query`)
   exists,       // EXISTS (`query`)
   parentheses,  // that a stored format has; `number` 1: only around an operator
-  stored,       // `literal`: a DEFAULT or a part of an index as the schema holds it, which nothing looks into
+  stored,       // `literal`: a DEFAULT or a part of an index as the schema holds it, which nothing looks into.
+                // With operands, it is such pieces and the columns between them
   items,        // `literal`: a part of a long list, printed; `number`: the highest parameter in it
   slot,         // condition `number`, which is given when the statement runs; until then its operand, or true
 
@@ -72,7 +73,7 @@ enum class Op : uint8_t {
   function,     // `signature`: a built-in function or operator; `symbol` is logical_not for !~ and NOT LIKE
   user_call,    // `callee`; `number`: its mark for RT5, or zero; `literal`: its `kinds` (callee.hpp)
   conversion,   // of the operand to `kind`; `number`: a Coercion; `name`: the declared type of the column that is assigned
-  subquery,     // the only value of `query`
+  subquery,     // the only value of `query`, within which `each` stands for the operands
   array_query,  // ARRAY(`query`)
   quantified,   // tests each row of `query`, or else each element of the last operand; `number`: a Quantifier. The test is the
                 // first operand, or if there is a `symbol`, the comparison of the first two

@@ -44,7 +44,7 @@ struct Children {
     } else if constexpr (OneOf<T, Window>) {
       all(x.partition, x.order, x.start.offset, x.end.offset);
     } else if constexpr (OneOf<T, Change>) {
-      all(x.rows, x.assignments, x.upsert);
+      all(x.rows, x.assignments, x.upsert, x.check);
     } else if constexpr (OneOf<T, Upsert>) {
       all(x.assignments, x.where);
     } else if constexpr (std::same_as<T, Operands>) {

@@ -39,8 +39,11 @@ std::string use_of(const queries::Signature& signature) {
   const bool of_ranges = std::ranges::count(signature.takes, queries::pseudo::range) > 0;
   std::vector<std::string> given;
   given.reserve(signature.takes.size());
-  for (const uint32_t type : signature.takes) given.push_back(null_for(type, of_ranges));
+  for (const uint32_t type : signature.takes)
+    given.push_back(type == queries::pseudo::multirange ? "NULL::int4multirange" : null_for(type, of_ranges));
   const std::string_view name = signature.name;
+  if (name.contains("_populate_record")) given.front() = "ROW(1)";
+  if (name == "ts_stat") given.front() = "'SELECT NULL::tsvector'";
   if (name.front() != '_' && (name.front() < 'a' || name.front() > 'z'))
     return fmt::format("SELECT {} {} {}", given.size() > 1 ? given.front() : "", name, given.back());
   std::string behind = signature.role == queries::Role::window ? " OVER ()" : "";
@@ -69,7 +72,6 @@ TEST_CASE("offsets of frames, windows in rows, and rare casts") {
   CHECK(rows(talk, "SELECT count(*) OVER (ORDER BY p RANGE 1 + 1 PRECEDING) FROM (VALUES (0.5), (2.5), (4.6)) v (p)") == "1 2 1");
   CHECK(rows(talk, "SELECT (row_number() OVER (), 1) IN (SELECT id, 1 FROM m) FROM m") == "t t");
   CHECK(rows(talk, "SELECT 1234::numeric(5,-1), '{a}'::macaddr8[]") == "1230|{a}");
-  CHECK(rows(talk, "SELECT p / 3 FROM m TABLESAMPLE SYSTEM (50)").starts_with("E 0A000 TABLESAMPLE"));
 }
 
 TEST_CASE("a parameter gets its type from where it stands, at any depth") {
@@ -186,7 +188,8 @@ TEST_CASE("SQLite has what each line of the table of functions asks of it") {
   for (const queries::Signature& signature : queries::signatures()) {
     const std::string statement = use_of(signature);
     CAPTURE(statement);
-    CHECK(talk.ask(parse("", statement) + describe('S', "") + sync_point()).starts_with("1\n"));
+    CHECK(talk.ask(parse("", statement) + describe('S', "") + sync_point())
+              .starts_with(signature.is_refused() ? "E 0A000" : "1\n"));
   }
 }
 

@@ -13,6 +13,10 @@ TEST_CASE("values of extensions, shapes, money and far years have PostgreSQL's b
   };
   for (const Sample& one : {
            Sample{oid::hstore, R"("a"=>"1", "bb"=>NULL)", "0000000200000001610000000131000000026262ffffffff"},
+           Sample{oid::daterange, "empty", "01"},
+           Sample{oid::numrange, "(1.50,)", "100000000c000200000000000200011388"},
+           Sample{multirange_of(oid::int4range), "{(,3),[5,6)}",
+                  "0000000200000009080000000400000003000000110200000004000000050000000400000006"},
            Sample{oid::ltree, "a", "0161"},
            Sample{oid::money, "-$1,234.56", "fffffffffffe1dc0"},
            Sample{oid::point, "(1.5,-2)", "3ff8000000000000c000000000000000"},

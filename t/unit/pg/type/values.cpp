@@ -82,7 +82,10 @@ TEST_CASE("binary forms, and what has none") {
   CHECK(binary_of(oid::date, std::string_view{"tomorrow"}) == "22P03");
   CHECK(binary_of(oid::interval, std::string_view{"1 mon -2 days +00:00:01"}) == number(1'000'000, 8) + number(static_cast<uint32_t>(-2), 4) + number(1, 4));
   CHECK(binary_of(oid::jsonb, std::string_view{"{}"}) == "\1{}");
-  CHECK(binary_of(oid::timetz, 1.5) == "0A000");
+  CHECK(binary_of(oid::timetz, 1.5) == "22P03");
+  const std::string zoned = binary_of(oid::timetz, std::string_view{"00:00:01+01"});
+  CHECK(to_hex(zoned) == "00000000000f4240fffff1f0");
+  CHECK(std::get<std::string>(*take_value(zoned, oid::timetz, Format::binary)) == "00:00:01+01");
 }
 
 TEST_CASE("records in binary") {
@@ -196,7 +199,7 @@ TEST_CASE("numeric and uuid in binary: as PostgreSQL 15 sends them, and back") {
   CHECK(take_value(binary_of(oid::numeric, int64_t{-7}), oid::numeric, Format::binary) == Value{int64_t{-7}});
   CHECK(to_hex(binary_of(oid::numeric, std::string_view{"-Infinity"})) == "00000000f0000000");
   CHECK(to_hex(binary_of(oid::numeric, std::string_view{"NaN"})) == "00000000c0000000");
-  for (const char* no_number : {"", "-", ".", "1e", "1e9999", "1x", "0x1"}) CHECK(binary_of(oid::numeric, std::string_view{no_number}) == "22P03");
+  for (const char* no_number : {"", "-", ".", "1e", "1e99999", "1x", "0x1"}) CHECK(binary_of(oid::numeric, std::string_view{no_number}) == "22P03");
   for (const char* damaged : {"", "00", "0001000000000000", "00000000e0000000", "0001000000000000ffff", "00017fff000000000001", "000100000000ffff0001"}) {
     CAPTURE(damaged);
     CHECK(state_of(take_value(bytes(damaged), oid::numeric, Format::binary)) == "22P03");

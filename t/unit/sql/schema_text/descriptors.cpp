@@ -63,7 +63,8 @@ TEST_CASE("descriptors: each kind of object keeps any names and texts") {
     REQUIRE(survives(RangeTypeDescriptor{i}));
     REQUIRE(survives(DomainDescriptor{text()}));
     REQUIRE(survives(RoutineDescriptor{text(), i % 2 == 0}));
-    REQUIRE(survives(PartitionDescriptor{text(), text(), partition_condition("a = " + quote_text(text()))}));
+    REQUIRE(survives(PartitionDescriptor{
+        text(), text(), partition_condition("a = " + quote_text(text())), {text()}, {{text(), text()}}, i % 2 == 0}));
     const NamespaceDescriptor space{text()};
     REQUIRE(decodes_to(space, space.name + ".", space.encode()));
     const ExtensionDescriptor extension{text(), text()};
@@ -95,7 +96,8 @@ TEST_CASE("descriptors: a table keeps its facts, and a literal states none") {
     const std::string column = text(), name = text(), comment = text(), expression = "(1 <> " + quote_text(text()) + ")";
     const PartitionCheck own{partition_condition(expression), i % 3 == 0 ? "" : expression};
     const std::string plain = "CREATE TABLE t (" + quote_name(column) + " " + domain_clause("a\"b") + "INT " +
-                              PartitionColumns{true, {column}}.encode("1") + ", " + own.encode() + ", " +
+                              "CONSTRAINT \"partition by range\" CHECK " +
+                              PartitionColumns{.parts = {{quote_name(column)}}}.encode("1") + ", " + own.encode() + ", " +
                               with_validity("CONSTRAINT " + quote_name(name) + " CHECK " + expression, i % 2 == 0) + ")";
     CAPTURE(plain);
     const TableDescriptor table = TableDescriptor::decode(with_comment(parse_statement(plain), column, comment));

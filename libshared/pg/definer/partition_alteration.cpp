@@ -1,0 +1,162 @@
+#include "pg/definer/partition_alteration.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "pg/define/names.hpp"
+#include "pg/define/partition_table.hpp"
+#include "pg/define/text.hpp"
+#include "pg/definer/attached_table.hpp"
+#include "sql/change/add_primary_key.hpp"
+#include "sql/schema_text/default_text.hpp"
+#include "sql/schema_text/stored_names.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+using TableChange = sql::AlterTable::Change;
+
+const sql::Column& altered_column(const sql::Table& table, const std::string& name) {
+  const sql::Column* const column = table.find_column(name);
+  if (column == nullptr) stop("42703", fmt::format(R"(column "{}" of relation "{}" does not exist)", name, table.name));
+  return *column;
+}
+
+}  // namespace
+
+std::string PartitionAlteration::run(bool alone) {
+  return atomically(alone, [&]() -> std::string {
+    store_.lock_root(command_.table);
+    for (const AlterCommand::Action& action : command_.actions) {
+      const auto before = with_temporaries();
+      const auto partition = Partition::find(*before, command_.table);
+      if (!partition || before->find_table(command_.table) == nullptr) stop("42P01", is_missing("relation", command_.table));
+      if (!action.sql.empty()) act(*before, *partition, action);
+    }
+    return "ALTER TABLE";
+  });
+}
+
+void PartitionAlteration::act(const sql::Schema& before, const Partition& partition, const AlterCommand::Action& action) {
+  if (action.adds_column) stop("42809", "cannot add column to a partition");
+  if (!action.dropped.empty() || !action.renamed.empty() || !action.retyped.empty())
+    stop("42P16", "cannot drop, rename or alter an inherited column", "change table \"" + partition.root + "\"");
+  const sql::Table& table = *before.find_table(partition.name);
+  std::string text = action.sql;
+  if (!action.index.empty()) {
+    const std::string name = free_name(action.index, [&](const std::string& one) { return before.find_index(one) != nullptr; });
+    text = fmt::format("CREATE {}INDEX {}{}", action.deferrable ? "" : "UNIQUE ", sql::quote_name(name), action.sql);
+  } else if (const auto key = sql::parse_add_primary_key(text)) {
+    for (const std::string& column : key->columns)
+      if (!altered_column(table, column).not_null) set_not_null(partition, column);
+    const sql::ParsedStatement said = sql::parse_statement(key->constraint);
+    text = key_as_index(said.is(0, "CONSTRAINT") ? said.name(1) : partition.name + "_pkey", partition.name, key->columns, true);
+  }
+  if (relations_.index_partition(text)) return;
+  const sql::AlterTable change = sql::parse_alter_table(text).value_or(sql::AlterTable{});
+  switch (change.change) {
+    case TableChange::add_check: return add(partition, {partition.condition, change.name, change.text});
+    case TableChange::add_foreign_key: return add(partition, {partition.condition, change.name, change.text, true});
+    case TableChange::drop_constraint:
+    case TableChange::rename_constraint: return drop_or_rename(table, partition, change, !action.column.empty());
+    case TableChange::set_not_null:
+      return altered_column(table, change.name).not_null ? void() : set_not_null(partition, change.name);
+    case TableChange::drop_not_null:
+      if (altered_column(*before.find_table(parent_of(before, partition)), change.name).not_null)
+        stop("42P16", "column \"" + change.name + "\" is marked NOT NULL in parent table");
+      return follow(before, action);
+    case TableChange::set_default:
+    case TableChange::drop_default: return (void)altered_column(table, change.name), follow(before, action);
+    default:
+      define::unsupported("this change of partition \"" + partition.name + "\"", "change table \"" + partition.root + "\"");
+  }
+}
+
+/// ADD CONSTRAINT checks the rows, also those of transactions that are still open.
+void PartitionAlteration::add(const Partition& partition, OwnConstraint constraint) {
+  const OwnConstraints own = store_.constraints(partition.root);
+  for (const OwnConstraint& other : own.all)
+    if (other.condition == partition.condition && other.column.empty() && sql::same_name(other.name, constraint.name))
+      stop("42710", fmt::format(R"(constraint "{}" for relation "{}" already exists)", constraint.name, partition.name));
+  if (constraint.is_foreign_key) store_.put(partition.root, own);  // a key that CASCADE has dropped leaves its CHECK
+  constraint.stored = own.stored_name(constraint.name);
+  for (const std::string& element : constraint.root_elements())
+    execute({fmt::format("ALTER TABLE {} ADD {}", sql::quote_name(partition.root), element)});
+}
+
+void PartitionAlteration::set_not_null(const Partition& partition, const std::string& column) {
+  const auto done = define::caught([&] { add(partition, OwnConstraint::not_null(partition.condition, column)); });
+  if (!done && done.error().sqlstate == SqlState::check_violation)
+    stop("23502", fmt::format(R"(column "{}" of relation "{}" contains null values)", column, partition.name));
+  must(done);
+}
+
+void PartitionAlteration::drop_or_rename(const sql::Table& table, const Partition& partition, const sql::AlterTable& change,
+                                         bool if_exists) {
+  const bool drops = change.change == TableChange::drop_constraint;
+  const auto is_meant = [&](const auto& one) {
+    return sql::same_name(one.name, change.name) || sql::same_name(sql::name_within(table, one.name), change.name);
+  };
+  OwnConstraints own = store_.constraints(partition.root);
+  const auto found = std::ranges::find_if(own.all, [&](const OwnConstraint& one) {
+    return one.condition == partition.condition && !one.is_partition_key() && is_meant(one);
+  });
+  if (found != own.all.end()) {
+    if (drops) own.all.erase(found);
+    else found->name = sql::unquote(change.text), found->stored.clear();
+    return store_.put(partition.root, std::move(own));
+  }
+  const auto schema = with_temporaries();
+  if (const auto index = std::ranges::find_if(table.indexes, is_meant);
+      index != table.indexes.end() && !is_inherited(index->id)) {
+    if (drops) return execute({"DROP INDEX " + sql::quote_name(index->name)});
+    return (void)relations_.rename_index({index->name, define::beside(*schema, table.name, sql::unquote(change.text))}, false);
+  }
+  for (const sql::Table* const above : with_ancestors(*schema, table.name))
+    if (std::ranges::any_of(plain_constraints(*schema, *above), is_meant) || std::ranges::any_of(indexes_of(table), is_meant))
+      stop("42P16", fmt::format(R"(cannot {} inherited constraint "{}" of relation "{}")", drops ? "drop" : "rename", change.name,
+                                table.name));
+  skip(if_exists, "42704", fmt::format(R"(constraint "{}" of relation "{}" does not exist)", change.name, table.name));
+}
+
+bool PartitionAlteration::follows(const AlterCommand::Action& action) {
+  return action.relaxes_column || !action.renamed.empty() || !action.dropped.empty() || !action.retyped.empty() ||
+         sql::parse_alter_table(action.sql).value_or(sql::AlterTable{}).change == TableChange::set_default;
+}
+
+void PartitionAlteration::follow(const sql::Schema& before, const AlterCommand::Action& action) {
+  if (!follows(action)) return;
+  const sql::AlterTable change = sql::parse_alter_table(action.sql).value_or(sql::AlterTable{});
+  const auto stored = store_.stored();
+  const auto named = Partition::find(*stored, command_.table);
+  const std::string root = root_of(*stored, command_.table);
+  if (change.change == TableChange::drop_not_null) {
+    OwnConstraints own = store_.constraints(root);
+    const auto is_dropped = [&](const OwnConstraint& one) {
+      return sql::same_name(one.column, change.name) && (!named || sql::is_within(one.condition, named->condition));
+    };
+    return std::erase_if(own.all, is_dropped) > 0 ? store_.put(root, std::move(own)) : void();
+  }
+  const bool of_default = change.change == TableChange::set_default || change.change == TableChange::drop_default;
+  std::vector<Partition> all = partitions_of(*stored, command_.table);
+  if (named) all.push_back(*named);
+  for (Partition& partition : all) {
+    for (const auto& [column, value] : partition.defaults)
+      if (!value.empty() && is_named(action.retyped, column))
+        define::unsupported(fmt::format("another type for a column that has its own DEFAULT in partition \"{}\"", partition.name),
+                            "drop that DEFAULT first");
+    if (!action.retyped.empty()) continue;
+    sql::Table table = *before.find_table(partition.name);
+    for (sql::Column& column : table.columns) {
+      if (sql::same_name(column.name, action.renamed)) column.name = action.renamed_to;
+      if (of_default && sql::same_name(column.name, change.name) && (!command_.only || (named && named->id == partition.id)))
+        column.default_sql = change.change == TableChange::set_default ? sql::recorded_default(change.text) : "";
+    }
+    take_columns(partition, table, *stored->find_table(root));
+    store_.put(partition);
+  }
+}
+
+}  // namespace ddb::pg

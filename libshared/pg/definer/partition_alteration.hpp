@@ -1,0 +1,36 @@
+// ALTER TABLE of a partition, and what that of a root means for the columns of its partitions.
+#pragma once
+
+#include <string>
+
+#include "pg/definer/partition_store.hpp"
+#include "pg/definer/relation_definer.hpp"
+#include "sql/schema_text/alter_statement.hpp"
+
+namespace ddb::pg {
+
+/// For one command, which it refers to.
+class PartitionAlteration : public Definer {
+ public:
+  PartitionAlteration(const Definer& base, RelationDefiner& relations, const AlterCommand& command)
+      : Definer{base}, relations_{relations}, command_{command}, store_{base} {}
+
+  /// The command names a partition.
+  std::string run(bool alone);
+  /// False: follow() has nothing to do for this action.
+  static bool follows(const AlterCommand::Action& action);
+  /// Call it after each action on a root, in the same transaction. `before`: the schema before that, with partitions as tables.
+  void follow(const sql::Schema& before, const AlterCommand::Action& action);
+
+ private:
+  void act(const sql::Schema& before, const Partition& partition, const AlterCommand::Action& action);
+  void add(const Partition& partition, OwnConstraint constraint);
+  void set_not_null(const Partition& partition, const std::string& column);
+  void drop_or_rename(const sql::Table& table, const Partition& partition, const sql::AlterTable& change, bool if_exists);
+
+  RelationDefiner& relations_;
+  const AlterCommand& command_;
+  PartitionStore store_;
+};
+
+}  // namespace ddb::pg

@@ -1,0 +1,108 @@
+#include "pg/definer/partition_store.hpp"
+
+#include <algorithm>
+
+#include "pg/define/names.hpp"
+#include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
+
+namespace ddb::pg {
+
+void PartitionStore::lock_root(const std::string& relation) {
+  const std::string root = root_of(*stored(), relation);
+  lock(root);
+  if (const auto schema = stored(); const sql::Table* const table = schema->find_table(root)) check_owner(*table, "table");
+  if (root_of(*stored(), relation) != root) lock_root(relation);
+}
+
+OwnConstraints PartitionStore::constraints(const std::string& root) {
+  const auto schema = stored();
+  if (schema->find_table(root) == nullptr) stop("42P01", is_missing("relation", root));
+  return {*schema, *schema->find_table(root)};
+}
+
+void PartitionStore::put(const std::string& root, OwnConstraints own) {
+  const auto schema = stored();
+  const sql::Table& table = *schema->find_table(root);
+  restate({{table.id, std::move(own).create_text(table)}});
+}
+
+void PartitionStore::put(const Partition& partition) {
+  const auto schema = stored();
+  const auto was = Partition::find(*schema, partition.name);
+  std::string text = partition.create_text();
+  if (was && was->create_text() == text) return;
+  if (schema->find_table(partition.root)->id >= sql::temporary_ids)
+    execute({"DROP VIEW IF EXISTS " + sql::quote_name(partition.name), text.insert(text.find(' '), " TEMP")});
+  else if (was) restate({{was->id, text}});
+  else execute({text});
+}
+
+void PartitionStore::put(const Partitioning& bounds, OwnConstraints own) {
+  own.set_key(bounds.parent().condition, bounds.key(), bounds.key_check());
+  const Partition* const rest = bounds.default_partition();
+  const std::string condition = rest != nullptr ? bounds.default_condition() : "";
+  if (rest != nullptr && rest->condition != condition) {
+    own.rebase(rest->condition, condition);
+    std::vector<Partition> moved = partitions_of(*stored(), rest->name);
+    moved.push_back(*rest);
+    for (const Partition& from : moved) {
+      Partition to = from;
+      to.condition = sql::rebased_condition(from.condition, rest->condition, condition);
+      execute(move(from, to));
+    }
+  }
+  put(bounds.parent().root, std::move(own));
+}
+
+std::vector<std::string> PartitionStore::move(const Partition& from, const Partition& to) {
+  const auto schema = stored();
+  std::vector<std::string> creates;
+  for (const sql::Index& index : own_indexes(*schema->find_table(from.root), from)) {
+    std::string text = index_on_root(index.sql, to);
+    if (text == index_on_root(index.sql, from)) continue;
+    execute({"DROP INDEX " + sql::quote_name(index.name)});
+    creates.push_back(std::move(text));
+  }
+  put(to);
+  return creates;
+}
+
+std::vector<sql::Trigger> PartitionStore::take_triggers(const std::string& relation) {
+  const auto schema = stored();
+  std::vector<const sql::Trigger*> all = triggers_on(*schema, relation);
+  for (const Partition& below : partitions_of(*schema, relation))
+    std::ranges::copy(triggers_on(*schema, below.name), std::back_inserter(all));
+  std::vector<sql::Trigger> out;
+  for (const sql::Trigger* const trigger : all) execute({"DROP TRIGGER " + sql::quote_name(out.emplace_back(*trigger).name)});
+  return out;
+}
+
+void PartitionStore::give_triggers(const std::vector<sql::Trigger>& triggers) {
+  for (const sql::Trigger& trigger : triggers) {
+    const auto schema = stored();
+    const std::string& relation = descriptor_of(trigger).relation;
+    const std::string root = root_of(*schema, relation);
+    sql::TriggerMarks marks = descriptor_of(trigger).marks;
+    marks.partition = root == relation ? "" : relation;
+    const auto note = sql::SecurityNote::of(trigger);
+    execute({note ? note->create_text(*schema, relation)
+                  : stating(sql::placed_trigger(trigger.sql, root, marks), {trigger.identity.kind, "", trigger.identity.name})});
+  }
+}
+
+void PartitionStore::pass_trigger_states(const std::string& parent, const std::vector<std::string>& added) {
+  const auto schema = stored();
+  const std::string root = root_of(*schema, parent);
+  std::vector<sql::Restatement> texts;
+  for (const sql::Trigger* const trigger : schema->triggers_of(root)) {
+    sql::TriggerMarks marks = descriptor_of(*trigger).marks;
+    std::erase_if(marks.states, [&](const auto& entry) { return root_of(*schema, entry.first) != root; });
+    for (const std::string& name : added)
+      if (marks.states.contains(parent)) marks.states[name] = marks.state_in(parent);
+    if (marks != descriptor_of(*trigger).marks) texts.push_back({trigger->id, sql::placed_trigger(trigger->sql, root, marks)});
+  }
+  restate(texts);
+}
+
+}  // namespace ddb::pg
