@@ -234,6 +234,15 @@ test_expect_success 'a column that was dropped and added again, or renamed, has 
 	done
 '
 
+test_expect_success 'a view takes the name of a table, and gives it back, in batches that run twice' '
+	for change in "DROP TABLE t; CREATE VIEW T AS SELECT 7 AS id" "DROP VIEW t; CREATE TABLE t AS SELECT 8 AS id"; do
+		ddb-route --data columns -c "$change" && ddb-route --data columns --no-header -c "SELECT id FROM t" >expected &&
+			ddb-changes --data columns --once --sql --cursor sql.cursor --exec "cat >>batch" && echo ok >>expected &&
+			echo "SELECT id FROM t; PRAGMA integrity_check;" | cat batch batch - | sqlite3 columns.db >actual &&
+			test_cmp expected actual && rm batch || return
+	done
+'
+
 test_expect_success 'two rows that gateways have given one rowid are both in the copy' '
 	sql "CREATE TABLE twins (k TEXT PRIMARY KEY)" && ddb-route -r "$DDB_RPC" -c "INSERT INTO twins VALUES (1)" &&
 	sql "INSERT INTO twins (rowid, k) VALUES (2, 2)" && ddb-changes --once --sql -t twins --cursor twins.cursor --exec "sqlite3 twins.db" &&

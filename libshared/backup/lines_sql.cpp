@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <tuple>
 
 #include "backup/lines.hpp"
 #include "backup/times.hpp"
@@ -43,6 +44,20 @@ bool same_columns(const sql::Table& was, const sql::Table& is) {
   return std::ranges::equal(was.columns, is.columns, {}, &sql::Column::id, &sql::Column::id);
 }
 
+/// Whether a table takes the place of a view, or the other way, as in ATTACH and DETACH PARTITION.
+bool changes_kind(const sql::View& view, const Followed& other) {
+  return std::ranges::any_of(other.tables, [&](const sql::Table& table) { return sql::same_name(table.name, view.name); });
+}
+
+/// A copy that has had the batch has the other kind under this name, and DROP fails for that even with IF EXISTS. A view has no pages.
+std::string drop_of_either_kind(const std::string& name) {
+  return fmt::format(
+      ".once /dev/null\n.dbconfig defensive off\nPRAGMA writable_schema=ON;\n"
+      "DELETE FROM sqlite_master WHERE type IN ('view','trigger') AND tbl_name={} COLLATE NOCASE;\n"
+      "PRAGMA writable_schema=RESET;\nDROP TABLE IF EXISTS {};\n",
+      sql::quote_text(name), sql::quote_name(name));
+}
+
 class SqlLines final : public Lines {
  public:
   /// The text may be the same although a column was dropped and added again, or two have exchanged their names.
@@ -64,6 +79,9 @@ class SqlLines final : public Lines {
         ".bail on\n.timeout 60000\nPRAGMA foreign_keys=OFF;\nPRAGMA ignore_check_constraints=ON;\nBEGIN IMMEDIATE;\n";
     copied_.clear();
     if (before == after) return text;
+    for (const auto& [some, other] : {std::tie(before, after), std::tie(after, before)})
+      for (const sql::View& view : some.views)
+        if (changes_kind(view, other)) text += drop_of_either_kind(view.name);
     return text + statements_of(before, after, &Derived::drop) + statements_of(after, before, &Derived::drop);
   }
 

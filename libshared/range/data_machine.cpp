@@ -874,7 +874,19 @@ std::optional<Error> DataMachine::hold_back(uint32_t level, Code code, const std
 }
 
 void DataMachine::reply(replica::RequestToken to, const proto::RangeReply& what) {
-  if (to.connection) host_.reply(to, codec::encode(what));
+  if (!to.connection) return;
+  // A reply that grows row by row is copied about twice.
+  constexpr size_t around_all = 64, around_each = 10;
+  size_t bytes = around_all;
+  if (const auto* read = std::get_if<proto::ReadReply>(&what)) {
+    for (const auto& value : read->values) bytes += value ? value->size() + around_each : 1;
+    for (const auto& [key, value] : read->rows) bytes += key.size() + value.size() + around_each;
+  }
+  Bytes out;
+  out.reserve(bytes);
+  codec::Packer packer{out};
+  codec::pack(packer, what);
+  host_.reply(to, std::move(out));
 }
 
 /// At once as long as it gets: what a load writes stays in memory for a while, and would be copied as it grows.

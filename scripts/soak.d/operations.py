@@ -151,6 +151,28 @@ def prefetch(world: World, random: Random) -> None:
     world.cluster.pg_sql("DROP TABLE IF EXISTS purses")
 
 
+def partitions(world: World, random: Random) -> None:
+    """Each step may be repeated, because the answer to it may be lost."""
+    run, rows = world.cluster.pg_sql, random.randrange(50, 500)
+    run("DROP TABLE IF EXISTS visits, visits_odd")
+    run("CREATE TABLE IF NOT EXISTS visits (id int PRIMARY KEY, n int) PARTITION BY HASH (id)")
+    bounds = [f"FOR VALUES WITH (MODULUS 2, REMAINDER {remainder})" for remainder in range(2)]
+    run(f"CREATE TABLE IF NOT EXISTS visits_even PARTITION OF visits {bounds[0]}")
+    run("CREATE TABLE IF NOT EXISTS visits_odd (id int PRIMARY KEY, n int)")
+    is_attached = "(SELECT relispartition FROM pg_class WHERE relname = 'visits_odd')"
+    for turn in 1, 2:
+        run(f"DO $$ BEGIN IF NOT {is_attached} THEN ALTER TABLE visits ATTACH PARTITION visits_odd {bounds[1]}; END IF; END $$")
+        run(
+            f"MERGE INTO visits USING generate_series(1, {turn * rows}) i ON id = i"
+            f" WHEN MATCHED THEN UPDATE SET n = n | {turn} WHEN NOT MATCHED THEN INSERT VALUES (i, {turn})"
+        )
+        run(f"DO $$ BEGIN IF {is_attached} THEN ALTER TABLE visits DETACH PARTITION visits_odd; END IF; END $$")
+    found = run("SELECT n, count(*) FROM (TABLE visits UNION ALL TABLE visits_odd) v GROUP BY n ORDER BY n")
+    if found != [(2, rows), (3, rows)]:
+        raise Fault(f"two merges of {rows} new rows each into partitions have left {found}")
+    run("DROP TABLE IF EXISTS visits, visits_odd")
+
+
 def compare_report(world: World, random: Random, pragma: str, values: tuple[str, str]) -> None:
     """The comparison is one transaction, so both forms read the same rows."""
     table = random.choice(["account", "sale", "audit", "visit"])
@@ -441,9 +463,10 @@ OPERATIONS = {
     "rebuild": Operation(rebuild, "change a column's type, which rewrites its table"),
     "migrate": Operation(migrate, "start a migration that copies a table, switch a gateway, and finish or abort"),
     "bulk": Operation(bulk, "load and change a table in transactions that spill, and drop it"),
-    "typed-keys": Operation(typed_keys, "index intervals, and insert equal ones that have other texts, in both dialects"),
+    "typed-keys": Operation(typed_keys, "index intervals and caseless words, and insert equal ones that have other texts"),
     "locks": Operation(book_twice, "let two transactions lock one seat, and book it if it is free"),
     "prefetch": Operation(prefetch, "let two transactions change the same rows by messages and loops that prefetch"),
+    "partitions": Operation(partitions, "attach a hash partition, merge rows into its table, and detach it"),
     "batches": Operation(batches, "run reports in batches and row by row, at one timestamp"),
     "fragments": Operation(fragments, "run a query in fragments and unsplit, at one timestamp"),
     "group": Operation(group, "move tables into a group"),

@@ -69,6 +69,8 @@ class RuleReader {
     if (action.is("NotifyStmt"))
       return out_.statements.push_back(fmt::format("SELECT pg_notify({}, {})", sql::quote_text(action["conditionname"].text()),
                                                    sql::quote_text(action["payload"].text())));
+    if (action.is("InsertStmt") && !action["selectStmt"]) unsupported("DEFAULT VALUES in a rule", "give one column a value");
+    if (!action.is("SelectStmt") && action["withClause"]) unsupported("WITH before a change in a rule", "use a trigger");
     const Node& returned = action["returningList"];
     if (!returned) return out_.statements.push_back(edits_.apply(part.begin, part.end));
     if (!out_.instead || root_["whereClause"]) stop("0A000", "RETURNING lists are only supported in unconditional INSTEAD rules");

@@ -99,6 +99,12 @@ void Definer::switch_triggers(const std::string& table, const DisableTriggers& t
   switches_.set(table, {trigger_switch.of_keys, trigger_switch.of_triggers, state_.environment.role}, transaction_.is_open());
 }
 
+void Definer::with_all_rows(const std::function<void()>& steps) {
+  SqlResult<void> done;
+  session().without_force([&] { done = define::caught(steps); });
+  must(done);
+}
+
 void Definer::move_rows(const std::string& sql, bool checks_keys) {
   connection_->note_effect();
   const std::string changed = sql::parse_statement(sql).head.dml.table;

@@ -102,6 +102,8 @@ class Definer {
   void switch_triggers(const std::string& table, const DisableTriggers& trigger_switch);
   /// No trigger fires: to clients these rows stay where they are, or vanish with their table.
   void move_rows(const std::string& sql, bool checks_keys = true);
+  /// Runs steps that have to see all rows of the role's tables, in spite of FORCE ROW LEVEL SECURITY.
+  void with_all_rows(const std::function<void()>& steps);
   /// Calls this after the commit, with access to all rows or none.
   void after_commit(std::function<void()> action);
   /// Gives the object of a CREATE this identity, for the rest of the statement. Returns the CREATE.

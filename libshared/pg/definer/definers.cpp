@@ -28,7 +28,7 @@ std::string Definers::run_steps(const Definition& definition) {
                         [&](const auto& change) {
                           if constexpr (requires(ObjectDefiner& one, const std::string& name) { one.step(name, change); })
                             objects.step(definition.object, change);
-                          else partitions.with_all_rows([&] { partitions.step(definition.object, change); });
+                          else with_all_rows([&] { partitions.step(definition.object, change); });
                         }};
   for (const Definition::Step& next : definition.steps) std::visit(step, next);
   return definition.tag;

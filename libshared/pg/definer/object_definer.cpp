@@ -258,7 +258,6 @@ void ObjectDefiner::step(const std::string& name, const CommentOnConstraint& cha
   if (!tokens.empty()) restate({{table->id, sql::with_comment_behind(s, body, change.text)}});
 }
 
-/// Earlier releases accepted it from any role, and discarded it.
 void ObjectDefiner::step(const std::string& name, const ChangeView& change) {
   const auto schema = with_temporaries();
   const sql::View* const view = schema->find_view(name);
@@ -272,6 +271,7 @@ void ObjectDefiner::step(const std::string& name, const ChangeView& change) {
   if (change.invoker) execute_own(define::invoker_statement(name, *change.invoker));
 }
 
+/// Earlier releases accepted it from any role, and discarded it.
 void ObjectDefiner::step(const std::string& object, const SetComment& change) {
   const auto schema = this->schema();
   const sql::SchemaObject* const view = schema->find_object(object);

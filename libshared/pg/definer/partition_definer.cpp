@@ -45,12 +45,6 @@ void PartitionDefiner::step(const std::string&, const PartitionBy& partitioning)
   store_.put(table.root, std::move(own));
 }
 
-void PartitionDefiner::with_all_rows(const std::function<void()>& steps) {
-  SqlResult<void> done;
-  session().without_force([&] { done = define::caught(steps); });
-  must(done);
-}
-
 void PartitionDefiner::evaluate(PartitionBound::Value& value, const Kind& kind) {
   const auto made = made_type(*schema(), kind.type);
   const bool is_cut = kind.type == oid::varchar || (kind.type == oid::bpchar && kind.modifier < 0);

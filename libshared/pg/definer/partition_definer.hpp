@@ -23,8 +23,6 @@ class PartitionDefiner : public Definer {
   void step(const std::string& parent_index, const AttachIndex& attached);
   /// Any DROP of relations, which may be or have partitions.
   std::string drop(const DropCommand& command, bool alone);
-  /// Runs steps that have to see all rows of the role's tables, in spite of FORCE ROW LEVEL SECURITY.
-  void with_all_rows(const std::function<void()>& steps);
 
  private:
   void evaluate(PartitionBound::Value& value, const Kind& kind);

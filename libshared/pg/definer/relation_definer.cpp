@@ -251,7 +251,7 @@ std::string RelationDefiner::truncate(const TruncateCommand& command) {
       if (phase != sql::TruncatePhase::rows && !has_triggers) continue;
       begin();
       if (partition && phase == sql::TruncatePhase::rows)
-        move_rows(fmt::format("DELETE FROM {} WHERE {}", sql::quote_name(root), partition->condition));
+        with_all_rows([&] { move_rows(fmt::format("DELETE FROM {} WHERE {}", sql::quote_name(root), partition->condition)); });
       else
         must(executor().execute_own("TRUNCATE " + sql::quote_name(root),
                                     {.truncate_phase = phase, .partition = partition ? partition->id : 0}));

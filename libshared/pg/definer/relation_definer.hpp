@@ -26,7 +26,6 @@ class RelationDefiner : public Definer {
   std::string define_sequence(const SequenceCommand& command, bool alone);
   /// See define/materialized.hpp.
   std::string define_materialized(const MaterializedCommand& command, bool alone);
-  /// Needs an open transaction.
   std::string truncate(const TruncateCommand& command, bool alone);
   /// Waits for open transactions that have changed these tables.
   void await_writers(const std::vector<std::string>& tables);
@@ -37,6 +36,7 @@ class RelationDefiner : public Definer {
   void release_key(const sql::Table& table, const std::string& index, bool cascades);
 
  private:
+  /// Needs an open transaction.
   std::string truncate(const TruncateCommand& command);
   std::string alter_sequence(const SequenceCommand& command, bool alone);
   void note_population(const std::string& name, bool is_populated);

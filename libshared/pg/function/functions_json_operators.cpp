@@ -63,7 +63,7 @@ void json_get(const Call& call, std::string_view json, std::string_view key) {
   Slice found;
   if (by_place && first == '[') found = element(in, call.integer(1));
   if (!by_place && first == '{') found = member(in, key);
-  const bool by_path = !by_place && !found && (key.starts_with("$.") || key.starts_with("$["));
+  const bool by_path = !by_place && !found && (key == "$" || key.starts_with("$.") || key.starts_with("$["));
   if (in.ok() && !by_path) return give_slice(call, found);
   select(call, "SELECT ?1 -> ?2");
 }

@@ -166,7 +166,7 @@ class QueryReader {
     if (draft.is_edited() || !parsed) {
       auto tree = draft.parsed(reading.schema);
       parsed = parsed || tree;
-      const bool tells_more = tree.has_value() || draft.is_edited();
+      const bool tells_more = tree.has_value() || (draft.is_edited() && !parsed);
       auto written = write(reading, draft, std::move(tree), view);
       if (written && past) {
         written->as_of = fmt::format(" {}", reading.text.substr(past->offset, past->size));

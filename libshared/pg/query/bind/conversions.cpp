@@ -179,7 +179,7 @@ Kind named_type(const Context& context, const Node& type) {
   // A column may be declared as an array of these, and holds texts then.
   if (name == "macaddr8" && type["arrayBounds"]) kind.type = oid::text;
   if (!made && (name == "cstring" || name == "refcursor")) kind.type = oid::text;
-  if (kind.type == oid::unknown && is_missing_type(name))
+  if (kind.type == oid::unknown && (is_missing_type(name) || space == "information_schema"))
     stop(refuse(Error{SqlState::feature_not_supported, fmt::format("type {} is not supported", name)}.with(
                     Cause::no_such_type, {.name = std::string{name}}))
              .error(),

@@ -92,6 +92,8 @@ class FunctionSource {
     const std::string_view name = given.is("FuncCall") ? function_name(given) : "";
     if (add_json_records(name, given, definitions)) return;
     if (range_["coldeflist"] && is_missing_function(name)) unsupported(fmt::format("function {}", name), given.offset());
+    if (range_["coldeflist"] && name == "unnest")
+      unsupported("a column definition list for unnest()", given.offset(), "list only the names of the columns");
     if (range_["coldeflist"])
       stop("42601", "a column definition list is only allowed for functions returning \"record\"", given.offset());
     const auto known = signatures_of(name);

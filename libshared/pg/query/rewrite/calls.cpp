@@ -35,11 +35,12 @@ bool negates_integer(const Signature& signature, std::span<const Value> argument
 }
 
 /// CET, EET, MET and WET are both abbreviations and zones with summer time. A function means the abbreviation, but the stored expressions of
-/// releases up to 0.4.0 mean the zone, so the abbreviation gets a mark.
+/// releases up to 0.4.0 mean the zone, so the abbreviation gets a mark. A constant becomes its offset, which those releases can read too.
 Value as_zone_name(Value name) {
   if (name.form != Form::constant) return called("regexp_replace", name, oid::text, {"(?i)^[cemw]et$", "abbreviation \\&"});
   const auto is = [&](std::string_view one) { return sql::equal_nocase(name.literal, one); };
-  return is("CET") || is("EET") || is("MET") || is("WET") ? text_constant("abbreviation " + name.literal) : name;
+  if (!is("CET") && !is("EET") && !is("MET") && !is("WET")) return name;
+  return text_constant(fmt::format("interval 0{}:00:00", is("WET") ? 0 : is("EET") ? 2 : 1));
 }
 
 Value in_wanted_form(const Rewriter& rewriter, const Signature& signature, size_t place, Value value) {
