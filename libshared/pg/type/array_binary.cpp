@@ -1,4 +1,4 @@
-// Arrays in binary: dimensions, whether there are NULLs, the elements' type, and for each dimension its size and first index, from 1;
+// Arrays in binary: dimensions, whether there are NULLs, the elements' type, and for each dimension its size and first index;
 // then the elements, each behind its length. Records: the number of fields, then the type, length and bytes of each.
 #include <algorithm>
 
@@ -91,18 +91,22 @@ SqlResult<codec::Value> take_array(BytesView bytes, const Type& type, const Base
   if (in.good() && dimensions > dimensions_max) return wrong();
   if (type_of(element_type).element != oid::unknown) return refuse("22P03", "incorrect binary data format: an array of arrays");
   std::vector<uint32_t> sizes;
+  std::vector<int64_t> places;
   uint64_t count = dimensions == 0 ? 0 : 1;
   for (uint32_t i = 0; i < dimensions && in.good(); ++i) {
     sizes.push_back(in.number());
-    (void)in.number();
+    places.push_back(static_cast<int32_t>(in.number()));
     count *= sizes.back();
-    if (sizes.back() == 0 || count > bytes.size()) return wrong();  // each element has its length
+    if (count > bytes.size()) return wrong();  // each element has its length
+    if (places.back() + sizes.back() > INT32_MAX) return refuse("54000", "array lower bound is too large");
   }
   Array elements;
   for (uint64_t i = 0; i < count && in.good(); ++i)
     if (auto taken = take_member(in, element_type, base, depth, elements); !taken) return std::unexpected(taken.error());
   if (!in.done()) return wrong();
-  return unflatten(elements, sizes);
+  if (count == 0) return array_text({});  // pgx sends one dimension of size 0
+  const bool is_vector = type.oid == oid::int2vector || type.oid == oid::oidvector;
+  return is_vector ? unflatten(elements, sizes) : placed_at(places, unflatten(elements, sizes));
 }
 
 SqlResult<void> put_record(Bytes& out, std::string_view text, std::span<const Field> parts) {

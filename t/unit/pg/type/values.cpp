@@ -234,7 +234,10 @@ TEST_CASE("arrays in binary: as PostgreSQL 15 sends them, and back") {
   const Bytes nested = number(1, 4) + number(0, 4) + number(oid::int4_array, 4) + number(1, 4) + number(1, 4) + number(0, 4);
   CHECK(state_of(take_value(nested, oid::int4_array, Format::binary)) == "22P03");
   CHECK(state_of(take_value(number(7, 4) + number(0, 4) + number(23, 4), oid::int4_array, Format::binary)) == "22P03");
-  for (const std::string_view text : {"{{1,2,3},{4,NULL,6}}", "{{{1},{2}},{{3},{4}},{{5},{6}}}", "{}"}) {
+  const Bytes head = number(0, 4) + number(oid::int4, 4), none = number(0, 4) + number(1, 4), two = number(2, 4) + number(1, 4);
+  for (const Bytes& empty : {number(1, 4) + head + none, number(2, 4) + head + two + none, number(2, 4) + head + none + two})
+    CHECK(take_value(empty, oid::int4_array, Format::binary) == Value{std::string{"{}"}});
+  for (const std::string_view text : {"{{1,2,3},{4,NULL,6}}", "{{{1},{2}},{{3},{4}},{{5},{6}}}", "{}", "[0:1]={8,9}", "[1:1][-2:-1]={{8,9}}"}) {
     Bytes bytes;
     REQUIRE(put_binary(bytes, oid::int4_array, text));
     CHECK(take_value(bytes, oid::int4_array, Format::binary) == codec::Value{std::string{text}});
