@@ -33,14 +33,14 @@ static bool read_argument(const Call& call, int i, Encoding& out) {
 
 namespace {
 
-/// Lines have 76 letters.
+/// A newline follows each 57 bytes, which are 76 letters.
 std::string base64_lines(std::string_view bytes) {
   constexpr size_t line_bytes = 57;
   std::string out;
   for (size_t at = 0; at < bytes.size(); at += line_bytes) {
     sql::spend(line_bytes);
-    if (at > 0) out += '\n';
     out += sql::to_base64(bytes.substr(at, line_bytes));
+    if (at + line_bytes <= bytes.size()) out += '\n';
   }
   return out;
 }

@@ -50,6 +50,8 @@ std::vector<SortKey> bind_sort_keys(Binder& binder, const Node& list, Scope& sco
     SortKey& key = out.emplace_back(ascending_key(binder, item["node"], scope, targets));
     const std::string_view direction = item["sortby_dir"].text(), nulls = item["sortby_nulls"].text(),
                            symbol = item["useOp"].back().text();
+    if (symbol == "~<~" || symbol == "~>~" || symbol == "*<" || symbol == "*>")
+      unsupported(fmt::format("ORDER BY ... USING {}", symbol), item.offset(), "use COLLATE \"C\"");
     if (item["useOp"] && symbol != "<" && symbol != ">")
       stop("42809", fmt::format("operator {} is not a valid ordering operator", symbol), item.offset());
     key.descending = direction == "SORTBY_DESC" || symbol == ">";
