@@ -210,8 +210,9 @@ class ElementWriter {
     if (sequence.empty()) sequence = serial && !counts ? serial_sequence_name(column.name) : identity_sequence_name(column.name);
     std::string out = plain_name(column.name) + " " + (column.domain.empty() ? "" : sql::domain_clause(column.domain));
     if (counts && numbered && !is_temporary())
-      out += sql::key_sequence_clause(
-          {.name = sequence == sequence_name(table_.name, column.name) ? "" : sequence, .cache = cache_of_key(drawn)});
+      out += sql::key_sequence_clause({.name = sequence == sequence_name(table_.name, column.name) ? "" : sequence,
+                                       .cache = cache_of_key(drawn),
+                                       .is_strict = column.text->reading().strict});
     if (counts) out += "INTEGER" + (type == oid::int8 ? "" : key_mark(type == oid::int2 ? oid::int2 : oid::int4));
     else
       out += serial ? (type == oid::int8   ? "BIGINT"
@@ -381,7 +382,7 @@ class ElementWriter {
     std::vector<std::string> of_domains;
     for (const sql::Column& column : table->columns) {
       if (has_no_columns(table->columns)) break;
-      out_.columns.push_back(copied_column(*table, column, options));
+      out_.columns.push_back(copied_column(*table, column, options, text.reading().strict));
       DomainRules rules = DomainRules::of(schema_, *table, column);
       rules.not_null = false;  // it is copied anyway
       if ((options & (column.generated == sql::Generated::no ? like_defaults : like_generated)) != 0) rules.default_words.clear();
@@ -398,7 +399,7 @@ class ElementWriter {
     if ((options & like_indexes) != 0) copy_keys(*table);
   }
 
-  std::string copied_column(const sql::Table& table, const sql::Column& column, int64_t options) {
+  std::string copied_column(const sql::Table& table, const sql::Column& column, int64_t options, bool is_strict) {
     const sql::Identity identity = sql::identity_of(column);
     const bool counts = column.id == table.rowid_alias,
                defaults = (options & like_defaults) != 0 && identity == sql::Identity::none;
@@ -410,7 +411,8 @@ class ElementWriter {
     const std::string& domain = descriptor_of(table).column(column.name).domain;
     std::string out = plain_name(column.name) + " " + (domain.empty() ? "" : sql::domain_clause(domain));
     if (counts && !defaults && (options & like_indexes) != 0)
-      return out + "INTEGER" + (declared == "bigint" ? "" : key_mark(checked_type(declared))) +
+      return out + sql::key_sequence_clause({.is_strict = is_strict && drawn}) + "INTEGER" +
+             (declared == "bigint" ? "" : key_mark(checked_type(declared))) +
              (drawn ? " DEFAULT " + drawing_default("", identity) : "");
     out += with_order(declared.empty() ? "text" : declared);
     if (column.not_null || std::ranges::count(table.primary_key, column.id, &sql::KeyColumn::column) > 0) out += " NOT NULL";

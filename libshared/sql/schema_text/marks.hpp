@@ -20,6 +20,7 @@ constexpr std::string_view typed_mark = "/* pg types */";
 constexpr std::string_view row_type_begin = "/* of type: ", populated_begin = "/* populated: ";
 constexpr std::string_view domain_begin = "/* domain ";
 constexpr std::string_view key_sequence_begin = "/* sequence: ", key_sequence_comment_begin = "/* sequence comment: ";
+constexpr std::string_view key_sequence_mode_begin = "/* sequence mode: ";
 constexpr std::string_view expiry_begin = "/* ddb expire after ";
 constexpr std::string_view identity_always_mark = "/* identity always */", identity_by_default_mark = "/* identity */";
 constexpr std::string_view sequence_cache_begin = "/* cache ", sequence_bytes_begin = "/* bytes ";

@@ -24,16 +24,17 @@ KeySequence key_sequence_in(std::string_view gap) {
   };
   if (gap.size() < mark_end.size()) return {};
   return {unescaped_from_mark(text(key_sequence_begin)), number(text(sequence_bytes_begin)), number(text(sequence_cache_begin)),
-          unescaped_from_mark(text(key_sequence_comment_begin))};
+          unescaped_from_mark(text(key_sequence_comment_begin)), text(key_sequence_mode_begin) == "strict"};
 }
 
 /// Each mark with its text, which is empty if it is not needed.
-std::array<std::pair<std::string_view, std::string>, 4> key_sequence_marks(const KeySequence& sequence) {
+std::array<std::pair<std::string_view, std::string>, 5> key_sequence_marks(const KeySequence& sequence) {
   const auto stated = [](int64_t number) { return number == 0 ? "" : std::to_string(number); };
   return {{{key_sequence_begin, sequence.name},
            {sequence_bytes_begin, stated(sequence.bytes)},
            {sequence_cache_begin, stated(sequence.cache)},
-           {key_sequence_comment_begin, sequence.comment}}};
+           {key_sequence_comment_begin, sequence.comment},
+           {key_sequence_mode_begin, sequence.is_strict ? "strict" : ""}}};
 }
 
 /// Reads the elements of CREATE TABLE, each from left to right.

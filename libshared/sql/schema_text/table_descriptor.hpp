@@ -26,6 +26,7 @@ struct KeySequence {
   int64_t bytes = 0;      // of its type; zero: it has the column's
   int64_t cache = 0;      // zero: not stated
   std::string comment = {};
+  bool is_strict = false;  // as in PostgreSQL, the keys that strict clients give do not advance it
 
   bool operator==(const KeySequence&) const = default;
 };

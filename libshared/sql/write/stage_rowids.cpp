@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sql/schema_text/table_descriptor.hpp"
+
 namespace ddb::sql {
 
 IndexEntry rowid_claim(const Table& table, int64_t rowid) {
@@ -11,7 +13,10 @@ IndexEntry rowid_claim(const Table& table, int64_t rowid) {
   return claim;
 }
 
-StageRowids::OfTable::OfTable(const Table* of) : table{of}, course{.last = static_cast<uint64_t>(last_drawn_rowid(*of))} {}
+StageRowids::OfTable::OfTable(const Table* of)
+    : table{of},
+      course{.last = static_cast<uint64_t>(last_drawn_rowid(*of))},
+      is_strict{has_key_sequence(*of) && key_sequence_of(*of).is_strict} {}
 
 Result<int64_t> StageRowids::OfTable::next(RowIds& ids, const DrawnNumbers& numbers) {
   if (course.last == Course{}.last) return ids.next(table->id, table->autoincrement);
@@ -110,6 +115,11 @@ Result<int64_t> StageRowids::draw(const Table& table) {
   return drawn;
 }
 
+void StageRowids::note_brought(OfTable& own, int64_t rowid) const {
+  if (own.is_strict && numbers_.is_strict && numbers_.is_strict()) return;
+  own.brought = std::max(own.brought.value_or(rowid), rowid);
+}
+
 /// Rowids that follow each other have no other key of the table between them, so a load leaves a few runs here, and not a key for each row.
 void StageRowids::note_drawn(OfTable& own, const RowView& row) {
   constexpr size_t drawn_max = 65'536;  // further keys are looked up like those that rows bring
@@ -142,13 +152,12 @@ void StageRowids::note_row(const Table& table, const RowView* before, const RowV
   const int64_t new_rowid = after.rowid;
   const bool lowers =
       before != nullptr && new_rowid < before->rowid && table.clustering == Clustering::primary_key;  // for UsedRowids
-  if (before != nullptr && (new_rowid > before->rowid || lowers))
-    own.brought = std::max(own.brought.value_or(new_rowid), new_rowid);
+  if (before != nullptr && (new_rowid > before->rowid || lowers)) note_brought(own, new_rowid);
   if (before != nullptr) return;
   own.sole.reset();
   if (table.clustering == Clustering::primary_key) used_.add(table, new_rowid);
   if (own.drawn != new_rowid) {
-    own.brought = std::max(own.brought.value_or(new_rowid), new_rowid);
+    note_brought(own, new_rowid);
   } else if (table.clustering == Clustering::rowid || table.primary_key.empty()) {
     note_drawn(own, after);
     own.drawn.reset();  // who brings the same one later is no longer next to certain of it

@@ -64,6 +64,7 @@ class StageRowids {
 
     const Table* table;
     Course course;                   // ends with the key's type
+    bool is_strict;                  // as in its KeySequence
     std::optional<int64_t> drawn;    // the rowid drawn last
     std::optional<int64_t> brought;  // the highest one that a row brought, not told to row_ids_ yet
     std::optional<int64_t> sole;     // that the row which is written has drawn: see begin_row()
@@ -76,6 +77,7 @@ class StageRowids {
 
   OfTable& of(const Table& table);
   Result<void> fill(OfTable& own, size_t count);
+  void note_brought(OfTable& own, int64_t rowid) const;
   void note_drawn(OfTable& own, const RowView& row);
 
   RowIds& row_ids_;
