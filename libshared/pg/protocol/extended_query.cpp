@@ -50,6 +50,9 @@ SqlResult<void> ExtendedQuery::bind(Bind& message) {
                                        message.statement, types.size()));
   }
   if (auto runs = planner_.may_run(statement); !runs) return runs;
+  const size_t formats = message.result_formats.size(), columns = statement.columns ? statement.columns->size() : 0;
+  if (formats > 1 && columns > 0 && formats != columns)
+    return refuse("08P01", fmt::format("bind message has {} result formats but query has {} columns", formats, columns));
   auto parameters = parameters_of(message, statement, state_);
   if (!parameters) return std::unexpected(std::move(parameters.error()));
   portals_.put(message.portal, *std::move(found), *std::move(parameters), std::move(message.result_formats));

@@ -26,6 +26,7 @@
 #include "pg/type/ltree.hpp"
 #include "pg/type/money.hpp"
 #include "pg/type/multirange.hpp"
+#include "pg/type/numbers.hpp"
 #include "pg/type/numeric.hpp"
 #include "pg/type/scan.hpp"
 #include "pg/type/search.hpp"
@@ -279,7 +280,7 @@ SqlResult<Value> take_binary(BytesView bytes, uint32_t type) {
   const Type& known = type_of(type);
   const bool sized = is_integer(type) || type == oid::money || type == oid::float4 || type == oid::float8 || type == oid::boolean || type == oid::date ||
                      type == oid::time || type == oid::timestamp || type == oid::timestamptz || type == oid::interval || type == oid::tid ||
-                     type == oid::timetz;
+                     type == oid::timetz || type == oid::character;
   if (sized && bytes.size() != static_cast<size_t>(known.size)) {
     return refuse("22P03", fmt::format("incorrect binary data format: {} bytes of type {}", bytes.size(), known.words));
   }
@@ -289,6 +290,7 @@ SqlResult<Value> take_binary(BytesView bytes, uint32_t type) {
   if (is_moment(type) && bits == infinite_bits(type) + 1) return std::string{"-infinity"};
   switch (type) {
     case oid::tid: return static_cast<int64_t>(bits);
+    case oid::character: return char_text(static_cast<int8_t>(bits));
     case oid::money: return money_of_cents(static_cast<int64_t>(bits));
     case oid::hstore: return written_by(hstore_text, hstore_of_bytes(bytes));
     case oid::ltree:
@@ -468,7 +470,7 @@ SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value, st
   if (const auto real = !is_real(type) ? std::nullopt : text == "NaN" ? std::numeric_limits<double>::quiet_NaN() : real_in(value))
     return put(std::optional{type == oid::float8 ? std::bit_cast<uint64_t>(*real) : std::bit_cast<uint32_t>(static_cast<float>(*real))});
   if (is_moment(type) && (text == "infinity" || text == "-infinity")) return put(std::optional{infinite_bits(type) + (text.starts_with('-') ? 1 : 0)});
-  if (is_composite(type) || (type == oid::record && !parts.empty())) return put_record(out, text, parts);
+  if (is_composite(type) || (type == oid::record && (!parts.empty() || text == "()"))) return put_record(out, text, parts);
   if (is_range(type) || is_multirange(type)) return put_ranges(out, type, text);
   if (is_bits(type) && stored != nullptr) return put(std::optional{packed_bits(text)});
   if (is_geometric(type)) return put(written_by(&Shape::bytes, Shape::of(text_of_value(type, value), type)));
@@ -479,6 +481,7 @@ SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value, st
   if (const auto* const blob = std::get_if<BlobView>(&value); blob != nullptr && type == oid::bytea) return put(std::optional{blob->bytes});
   switch (type) {
     case oid::boolean: return put(as_integer(value) ? std::optional{*as_integer(value) != 0} : std::nullopt);
+    case oid::character: return put(std::optional{char_number(text_of_value(type, value))});
     case oid::date: return put(date_number(text));
     case oid::time: return put(time_number(text));
     case oid::timestamp:

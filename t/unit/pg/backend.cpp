@@ -239,6 +239,9 @@ TEST_CASE("after an error everything is skipped until Sync") {
   CHECK(talk.ask(parse("", "SELECT 1; SELECT 2") + sync_point()) == "E 42601 cannot insert multiple commands into a prepared statement\nZ I\n");
   CHECK(talk.ask(parse("p", "SELECT $1::int + $2::int") + bound("", "p", {"1"}) + sync_point()) ==
         "1\nE 08P01 bind message supplies 1 parameters, but prepared statement \"p\" requires 2\nZ I\n");
+  const Bytes two_formats = message('B', cstring("") + cstring("") + number(0, 4) + number(2, 2) + number(0, 4));
+  CHECK(talk.ask(parse("", "SELECT 1, 2, 3") + two_formats + sync_point()) ==
+        "1\nE 08P01 bind message has 2 result formats but query has 3 columns\nZ I\n");
   CHECK(talk.ask(parse("p", "SELECT 1") + sync_point()) == "E 42P05 prepared statement \"p\" already exists\nZ I\n");
   CHECK(talk.ask(parse("q", "SELECT $1::int", {23}) + bound("", "q", {"12x"}) + sync_point()) == "1\nE 22P02 invalid input syntax for type integer: \"12x\"\nZ I\n");
 }

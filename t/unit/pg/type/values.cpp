@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <cmath>
+#include <map>
 
 #include "pg/type/datetime.hpp"
 #include "pg/type/numeric.hpp"
@@ -221,6 +222,15 @@ TEST_CASE("times of day") {
   for (const char* no_time : {"", "24:00:01", "1::00", "12:34 x"}) CHECK(time_number(no_time) == std::nullopt);
   CHECK(take_value(binary_of(oid::time, std::string_view{"00:00:01.5"}), oid::time, Format::binary) == Value{std::string{"00:00:01.5"}});
   CHECK(state_of(take_value(Bytes(8, '\xff'), oid::time, Format::binary)) == "22008");
+}
+
+TEST_CASE("a \"char\" is one byte in binary, and an empty record has no fields") {
+  for (const auto& [text, hex] : std::map<std::string, std::string>{{"", "00"}, {"r", "72"}, {"\\377", "ff"}}) {
+    const Bytes byte = binary_of(oid::character, std::string_view{text});
+    CHECK(to_hex(byte) == hex);
+    CHECK(take_value(byte, oid::character, Format::binary) == Value{text});
+  }
+  CHECK(to_hex(binary_of(oid::record, std::string_view{"()"})) == "00000000");
 }
 
 TEST_CASE("arrays in binary: as PostgreSQL 15 sends them, and back") {
