@@ -67,7 +67,10 @@ Result<void> Workspace::open() {
   DDB_ASSERT(add_generate_series(db()) == SQLITE_OK);
   tables_.provide_by(options_.provide_table);
   foreign_keys_.assign_by(options_.assign_cascaded);
-  if (options_.statement_snapshots) foreign_keys_.act_as_postgres();
+  if (options_.statement_snapshots) {
+    foreign_keys_.act_as_postgres();
+    optimizer_.functions().share();
+  }
   stages_.use_texts(options_.table_text);
   stages_.watch_by(options_.watcher);
   if (options_.temporary_keys) stages_.tell_temporary(temporary_keys_);

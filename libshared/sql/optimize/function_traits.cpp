@@ -3,16 +3,20 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <optional>
 
 #include "sql/parse/node_search.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::sql::optimize {
 
-FunctionKind FunctionTraits::look_up(const std::string& name, int64_t arguments) const {
+namespace {
+
+/// nullopt: the connection has no such function.
+std::optional<FunctionKind> listed_kind(sqlite3* db, const std::string& name, int64_t arguments) {
   constexpr int name_at = 0, type_at = 2, arguments_at = 4, flags_at = 5;
   std::optional<FunctionKind> exact, variadic;
-  const auto list = Query::prepare(db_, "PRAGMA function_list");
+  const auto list = Query::prepare(db, "PRAGMA function_list");
   while (list && *list && list->step() == SQLITE_ROW) {
     const int64_t takes = list->integer(arguments_at);
     if ((takes >= 0 && takes != arguments) || !equal_nocase(list->text(name_at), name)) continue;
@@ -21,7 +25,17 @@ FunctionKind FunctionTraits::look_up(const std::string& name, int64_t arguments)
     auto& found = takes >= 0 ? exact : variadic;
     found = std::max(found.value_or(kind), kind);  // the program's own may hide a built-in one
   }
-  return exact.value_or(variadic.value_or(FunctionKind::other));
+  return exact ? exact : variadic;
+}
+
+}  // namespace
+
+FunctionKind FunctionTraits::look_up(const Call& call) const {
+  thread_local std::map<Call, FunctionKind> shared;
+  if (const auto found = shared.find(call); is_shared_ && found != shared.end()) return found->second;
+  const auto kind = listed_kind(db_, call.first, call.second);
+  if (is_shared_ && kind) shared.emplace(call, *kind);
+  return kind.value_or(FunctionKind::other);
 }
 
 FunctionKind FunctionTraits::of_call(const Syntax& s, size_t call) {
@@ -31,7 +45,7 @@ FunctionKind FunctionTraits::of_call(const Syntax& s, size_t call) {
   if (s.is(call, "pg_call_stable")) return FunctionKind::other;  // it runs statements, which a key query must not
   const auto count = std::ranges::count_if(s.tree().at(call)->children, &SyntaxNode::is_expression);
   const auto [at, is_new] = known_.try_emplace({to_lower(s.name(call)), static_cast<int64_t>(count)});
-  if (is_new) at->second = look_up(at->first.first, at->first.second);
+  if (is_new) at->second = look_up(at->first);
   return at->second;
 }
 

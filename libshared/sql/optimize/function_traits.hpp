@@ -24,6 +24,9 @@ class FunctionTraits {
  public:
   explicit FunctionTraits(sqlite3* db) : db_{db} {}
   sqlite3* db() const { return db_; }
+  /// Shares the answers with the other connections of this thread that call it: SQLite takes milliseconds to list its functions.
+  /// All of these must have the same functions, and their clients no way to add any.
+  void share() { is_shared_ = true; }
 
   /// `call`: a token for which Syntax::is_call() holds.
   FunctionKind of_call(const Syntax& s, size_t call);
@@ -33,10 +36,13 @@ class FunctionTraits {
   FunctionKind of_node(const Syntax& s, const SyntaxNode& node);
 
  private:
-  FunctionKind look_up(const std::string& name, int64_t arguments) const;
+  using Call = std::pair<std::string, int64_t>;  // the name in lower case, and the number of arguments
+
+  FunctionKind look_up(const Call& call) const;
 
   sqlite3* db_;
-  std::map<std::pair<std::string, int64_t>, FunctionKind> known_;  // by name and number of arguments
+  bool is_shared_ = false;
+  std::map<Call, FunctionKind> known_;
 };
 
 }  // namespace ddb::sql::optimize
