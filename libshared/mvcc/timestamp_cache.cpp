@@ -29,8 +29,9 @@ void TimestampCache::raise_all(Timestamp ts) { raise_to(all_, ts); }
 void TimestampCache::raise(BytesView key, Timestamp ts) { raise_to(bucket_of(key).floor, ts); }
 
 void TimestampCache::raise_to_now(BytesView key) {
-  bucket_of(key).open = questions_ + 1;  // the next one
-  any_open_ = true;
+  Bucket& bucket = bucket_of(key);
+  if (bucket.open == 0) open_buckets_.push_back(static_cast<uint16_t>(&bucket - buckets_.data()));
+  bucket.open = questions_ + 1;  // the next one
 }
 
 void TimestampCache::raise_to_now(env::KeySpan span) {
@@ -40,13 +41,20 @@ void TimestampCache::raise_to_now(env::KeySpan span) {
 
 void TimestampCache::settle(uint64_t question, Timestamp answer) {
   for (const env::KeySpan& span : open_spans_.close(question)) raise(span, answer);
-  if (!std::exchange(any_open_, false)) return;
-  for (Bucket& bucket : buckets_) {
-    if (bucket.open > question) any_open_ = true;
-    if (bucket.open == 0 || bucket.open > question) continue;
+  std::erase_if(open_buckets_, [&](size_t place) {
+    Bucket& bucket = buckets_[place];
+    if (bucket.open > question) return false;
     raise_to(bucket.floor, answer);
     bucket.open = 0;
-  }
+    return true;
+  });
+}
+
+void TimestampCache::list_open_buckets() {
+  static_assert(buckets_max <= UINT16_MAX + 1);
+  open_buckets_ = std::vector<uint16_t>{};
+  for (size_t place = 0; place < buckets_.size(); ++place)
+    if (buckets_[place].open != 0) open_buckets_.push_back(static_cast<uint16_t>(place));
 }
 
 /// Of a read.
@@ -62,6 +70,7 @@ void TimestampCache::double_buckets() {
   const size_t size = buckets_.size();
   buckets_.resize(2 * size);
   std::copy_n(buckets_.begin(), size, buckets_.begin() + static_cast<std::ptrdiff_t>(size));
+  list_open_buckets();
 }
 
 /// Each bucket that stays answers for all those whose keys it gets.
@@ -74,6 +83,7 @@ void TimestampCache::fold_buckets(size_t size) {
   }
   buckets_.resize(size);
   buckets_.shrink_to_fit();
+  list_open_buckets();
 }
 
 void TimestampCache::age() {

@@ -62,7 +62,7 @@ class TimestampCache {
   uint64_t ask() { return ++questions_; }
   void settle(uint64_t question, Timestamp answer);
   /// Some key was read as of now, and waits for settle().
-  bool any_open() const { return any_open_ || !open_spans_.empty(); }
+  bool any_open() const { return !open_buckets_.empty() || !open_spans_.empty(); }
 
  private:
   struct Bucket {
@@ -78,12 +78,13 @@ class TimestampCache {
   void forget_steps(Timestamp through);
   void double_buckets();
   void fold_buckets(size_t size);
+  void list_open_buckets();
 
   Timestamp all_;
   std::vector<Bucket> buckets_;  // by checksum of the key; a power of two
   size_t raises_ = 0;            // of single keys, since the last age()
   uint64_t questions_ = 0;
-  bool any_open_ = false;
+  std::vector<uint16_t> open_buckets_;  // the places of those with Bucket::open, each once
   OpenSpans open_spans_;
   Steps steps_;                  // the floor from this key up to the next; zero before the first
   size_t step_bytes_ = 0;

@@ -111,6 +111,18 @@ TEST_CASE("R3: no key is closed by more traffic") {
   CHECK(floor.at("k") == mvcc::TimestampCache::unknown);
 }
 
+TEST_CASE("R3: one answer closes all open keys, also after the buckets have doubled or folded") {
+  for (const int agings : {0, 1, 2}) {
+    mvcc::TimestampCache floor;
+    for (uint64_t n = 0; n < 10'000; ++n) floor.raise_to_now(numbered(n));
+    for (int i = 0; i < agings; ++i) floor.age();
+    CHECK(floor.any_open());
+    floor.settle(floor.ask(), Timestamp{7});
+    CHECK_FALSE(floor.any_open());
+    for (uint64_t n = 0; n < 10'000; ++n) REQUIRE(floor.at(numbered(n)) == Timestamp{7});
+  }
+}
+
 TEST_CASE("OV13: ageing lowers no floor, closes no key, and frees all in two calls") {
   Random random{6};
   mvcc::TimestampCache floor;
