@@ -124,7 +124,8 @@ class Retranslator {
       out_.push_back({.kind = "generated",
                       .name = column.name,
                       .words = shown_expression(sql, table_),
-                      .create = fmt::format("ALTER COLUMN {} SET EXPRESSION AS ({})", sql::quote_name(column.name), *now)});
+                      .create = fmt::format("ALTER COLUMN {} SET EXPRESSION AS ({})", sql::quote_name(column.name), *now),
+                      .value = *now});
   }
 
   /// Only one that always has the same value: others have been PostgreSQL's from the start, or are those of sequences and clocks.

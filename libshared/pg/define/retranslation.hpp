@@ -18,6 +18,7 @@ struct Retranslation {
   std::string words;        // its expressions, as PostgreSQL shows them; empty: it is only made again to keep its name
   std::string drop = {};    // empty: there is nothing to drop first
   std::string create = {};  // if it rewrites rows, only what follows ALTER TABLE and the table's name
+  std::string value = {};   // the new expression of a generated column
 
   bool rewrites_rows() const { return kind == "generated" || kind == "key"; }
 };

@@ -242,8 +242,17 @@ void RoutineDefiner::renew_copies(const Routine& routine) {
             Severity::warning, "01000",
             fmt::format("table {} keeps the former definition of {}: {}", table.name, routine.name, refusal.error.error.message));
     }
-    if (state().settings.parsed().strict && std::ranges::any_of(renewed, &Retranslation::rewrites_rows))
-      define::unsupported("replacing a function that a generated column of " + table.name + " calls",
+    // PostgreSQL keeps the stored values.
+    const auto changes_values = [&, name = sql::quote_name(table.name)](const Retranslation& one) {
+      return one.rewrites_rows() && !first_row(fmt::format("SELECT 1 FROM main.{} WHERE {} IS NOT ({}) LIMIT 1", name,
+                                                           sql::quote_name(one.name), one.value))
+                                         .empty();
+    };
+    bool is_refused = false;
+    if (state().settings.parsed().strict && !renewed.empty())
+      with_all_rows([&] { is_refused = std::ranges::any_of(renewed, changes_values); });
+    if (is_refused)
+      define::unsupported("replacing a function so that a generated column of " + table.name + " gets other values",
                           "turn ddb.strict off to compute the column anew");
     changes.replace(renewed, {}, {});
     if (AlterCommand command = changes.take(); !command.actions.empty()) perform(*Statement::of_command({}, std::move(command)));
