@@ -38,7 +38,7 @@ cat >endless.sql <<EOF
 SELECT $endless_match
 SELECT max(md5(repeat('abcdefg' || g, 1000000))) FROM generate_series(1, 100000) g
 SELECT repeat('a', 1000000) LIKE '%' || repeat('a', 500000) || 'b'
-SELECT repeat('7', 999)::numeric ^ 1000
+SELECT sqrt(('0.' || repeat('7', 16000))::numeric)
 SELECT max(crypt(g::text, gen_salt('bf', 10))) FROM generate_series(1, 100000) g
 SELECT stubborn(1)
 INSERT INTO indexed VALUES (1)

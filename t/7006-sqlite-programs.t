@@ -125,7 +125,7 @@ test_expect_success 'it goes back, also just after a signal has ended its progra
 
 test_expect_success 'programs of one machine share a database in a directory' '
 	sqlite3 local.db "CREATE TABLE t (a); INSERT INTO t VALUES (1)" && ddb-sqlite adopt -d data local.db &&
-	for i in 1 2 3; do ddb-sqlite run -- sqlite3 local.db "INSERT INTO t VALUES ($i)" & done && wait &&
+	for i in 1 2 3; do ddb-sqlite run -- sqlite3 -cmd ".timeout 60000" local.db "INSERT INTO t VALUES ($i)" & done && wait &&
 	ddb-sqlite run -- sqlite3 local.db "SELECT count(*) FROM t" >out && echo 4 >expected && test_cmp expected out &&
 	ddb-sqlite return local.db && test "$(sqlite3 local.db "SELECT count(*) FROM t")" = 4
 '

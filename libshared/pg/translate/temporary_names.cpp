@@ -11,6 +11,7 @@
 #include "sql/parse/relation_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
+#include "sql/parse/syntax_tree.hpp"
 
 namespace ddb::pg {
 

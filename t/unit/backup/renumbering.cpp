@@ -54,9 +54,9 @@ TEST_CASE("J13: objects, keys and rights get the same new ids, and what belongs 
 }
 
 TEST_CASE("J13: whoever adds a field to a descriptor has to say whether it holds an id, a version or a timestamp") {
-  CHECK(sql::Table::fields().size == 26);
+  CHECK(sql::Table::fields().size == 27);
   CHECK(sql::TableGroup::fields().size == 4);
-  CHECK(sql::Index::fields().size == 14);
+  CHECK(sql::Index::fields().size == 15);
   CHECK(sql::OpenMigration::fields().size == 10);
   CHECK(sql::Access::fields().size == 11);
 }

@@ -132,8 +132,9 @@ TEST_CASE("TRUNCATE CASCADE does not delete the rows of other partitions") {
   make_log(talk);
   CHECK(does(talk, "CREATE TABLE p (id int PRIMARY KEY); INSERT INTO p VALUES (1)"));
   CHECK(does(talk, "ALTER TABLE jan ADD FOREIGN KEY (id) REFERENCES p"));
-  CHECK(fails_with(talk, "TRUNCATE p CASCADE", "0A000"));
-  CHECK(rows(talk, "SELECT count(*) FROM log") == "2");
+  CHECK(does(talk, "TRUNCATE p CASCADE"));
+  CHECK(rows(talk, "SELECT count(*) FROM jan") == "0");
+  CHECK(rows(talk, "SELECT count(*) FROM log") == "1");
 }
 
 TEST_CASE("policies are stored, and follow their table") {

@@ -76,10 +76,10 @@ TEST_CASE("SE13: a view has its owner's policies also within a superuser's view"
 
 TEST_CASE("SE13: TRUNCATE empties a partition under FORCE ROW LEVEL SECURITY") {
   Notes notes;
-  REQUIRE(does(notes, "CREATE TABLE log (k int) PARTITION BY LIST (k); ALTER TABLE log OWNER TO boss"));
+  REQUIRE(does(notes, "SET ROLE boss; CREATE TABLE log (k int) PARTITION BY LIST (k)"));
   REQUIRE(does(notes, "CREATE TABLE one PARTITION OF log FOR VALUES IN (1); CREATE TABLE rest PARTITION OF log DEFAULT"));
   REQUIRE(does(notes, "INSERT INTO log VALUES (1), (2); ALTER TABLE log ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY"));
-  CHECK(does(notes, "SET ROLE boss; TRUNCATE one; RESET ROLE"));
+  CHECK(does(notes, "TRUNCATE one; RESET ROLE"));
   CHECK(rows(notes, "TABLE log") == "2");
 }
 

@@ -222,8 +222,8 @@ TEST_CASE("a trigger of a temporary table can be replaced and dropped") {
 
 TEST_CASE("a serial key wastes few numbers and stops with its type under ddb.strict, unless it has counted past that") {
   Talk talk;
-  REQUIRE(does(talk, "SET ddb.strict = on"));
-  REQUIRE(does(talk, "CREATE TABLE t (id smallserial PRIMARY KEY, n int); INSERT INTO t (n) SELECT generate_series(1, 1000)"));
+  REQUIRE(does(talk, "CREATE TABLE t (id smallserial PRIMARY KEY, n int)"));
+  REQUIRE(does(talk, "SET ddb.strict = on; INSERT INTO t (n) SELECT generate_series(1, 1000)"));
   const uint64_t table = talk.memory.catalog->schema()->find_table("t")->id;
   sql::RowIds elsewhere{talk.memory.meta, talk.memory.kv, 1};
   CHECK(elsewhere.last(table).value() == 1024);
