@@ -244,9 +244,9 @@ void RoutineDefiner::renew_copies(const Routine& routine) {
     }
     // PostgreSQL keeps the stored values.
     const auto changes_values = [&, name = sql::quote_name(table.name)](const Retranslation& one) {
-      return one.rewrites_rows() && !first_row(fmt::format("SELECT 1 FROM main.{} WHERE {} IS NOT ({}) LIMIT 1", name,
-                                                           sql::quote_name(one.name), one.value))
-                                         .empty();
+      return one.rewrites_rows() &&
+             !first_row(fmt::format("SELECT 1 FROM main.{} WHERE {} IS NOT ({})", name, sql::quote_name(one.name), one.value))
+                  .empty();
     };
     bool is_refused = false;
     if (state().settings.parsed().strict && !renewed.empty())
