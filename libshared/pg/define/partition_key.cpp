@@ -21,7 +21,7 @@ namespace {
 
 using KeyStrategy = PartitionKey::Strategy;
 
-queries::Value key_value(const sql::Schema& schema, const sql::Table& table, const std::string& words) {
+queries::Value bound_key_part(const sql::Schema& schema, const sql::Table& table, const std::string& words) {
   const Reading reading{.text = "", .schema = schema};
   const define::Parsed query{"SELECT " + words, define::Text{reading}};
   const define::Expression expression = define::sole_expression(query);
@@ -56,7 +56,7 @@ std::string key_collation(const sql::Schema& schema, const Kind& kind, KeyStrate
 }
 
 std::string stored_key_part(const sql::Schema& schema, const sql::Table& table, KeyStrategy strategy, const std::string& words) {
-  queries::Value value = key_value(schema, table, words);
+  queries::Value value = bound_key_part(schema, table, words);
   if (value.type() == oid::numeric && value.op != queries::Op::column) value = queries::as_exact(std::move(value));
   const Kind kind = value.kind;
   std::string order = key_collation(schema, kind, strategy);
@@ -95,7 +95,7 @@ PartitionKey PartitionKey::translated(const sql::Schema& schema, const sql::Tabl
 
 std::vector<Kind> PartitionKey::kinds(const sql::Schema& schema, const sql::Table& table) const {
   std::vector<Kind> out;
-  for (const Part& part : parts) out.push_back(key_value(schema, table, key_source(part, table)).kind);
+  for (const Part& part : parts) out.push_back(bound_key_part(schema, table, key_source(part, table)).kind);
   return out;
 }
 
