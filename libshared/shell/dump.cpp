@@ -219,25 +219,35 @@ class Dump {
     return number.value == 0 ? Result<void>{} : sink_.statement(pragma + "=" + std::to_string(number.value));
   }
 
-  /// They are those of today: no id may be given twice.
-  Result<void> sequences() {
-    class Sequences final : public sql::RowSink {
-     public:
+  using Counters = std::vector<std::pair<std::string, int64_t>>;
+  /// Runs a statement whose rows have a table and a number, and returns those of the wanted tables.
+  Result<Counters> counters(std::string_view statement) {
+    struct Listed final : sql::RowSink {
       Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
       Result<void> row(std::span<const sql::ValueView> values) override {
         found.emplace_back(std::get<std::string_view>(values[0]), std::get<int64_t>(values[1]));
         return {};
       }
-      std::vector<std::pair<std::string, int64_t>> found;
-    } sequences;
-    if (auto read = session_.execute("SELECT name, seq FROM sqlite_sequence", {}, sequences); !read)
-      return std::unexpected(error_of(read.error()));
-    for (const auto& [name, last] : sequences.found) {
-      if (!wanted(name)) continue;
+      Counters found;
+    } listed;
+    if (auto read = session_.execute(statement, {}, listed); !read) return std::unexpected(error_of(read.error()));
+    std::erase_if(listed.found, [&](const auto& one) { return !wanted(one.first) || schema_->find_table(one.first) == nullptr; });
+    return std::move(listed.found);
+  }
+
+  /// They are those of today: no id may be given twice. SQLite ignores the PRAGMA.
+  Result<void> sequences() {
+    const auto of_sqlite = counters("SELECT name, seq FROM sqlite_sequence");
+    if (!of_sqlite) return std::unexpected(of_sqlite.error());
+    for (const auto& [name, last] : *of_sqlite) {
       const std::string text = sql::quote_text(name);
       if (auto told = sink_.statement("DELETE FROM sqlite_sequence WHERE name=" + text); !told) return told;
       if (auto told = sink_.statement("INSERT INTO sqlite_sequence VALUES(" + text + "," + std::to_string(last) + ")"); !told) return told;
     }
+    const auto of_keys = counters("PRAGMA key_sequences");
+    if (!of_keys) return std::unexpected(of_keys.error());
+    for (const auto& [name, last] : *of_keys)
+      if (auto told = sink_.statement("PRAGMA key_sequences=" + sql::quote_text(name + "=" + std::to_string(last))); !told) return told;
     return {};
   }
 

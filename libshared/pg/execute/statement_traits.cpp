@@ -20,7 +20,7 @@ bool defines(StatementKind kind) { return kind >= StatementKind::create && kind 
 
 bool stores(const sql::PragmaHead& pragma) {
   return pragma.assigns && (sql::DatabaseNumbers::has(pragma) || sql::is_group_request(pragma) || pragma.name == "rights" ||
-                            pragma.name == "stray_roles" || pragma.name == "type_repair");
+                            pragma.name == "stray_roles" || pragma.name == "type_repair" || pragma.name == "key_sequences");
 }
 
 }  // namespace

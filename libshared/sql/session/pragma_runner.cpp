@@ -6,6 +6,7 @@
 
 #include "sql/catalog/regrouper.hpp"
 #include "sql/numbering/database_numbers.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/session/group_report.hpp"
 #include "sql/session/planner_commands.hpp"
@@ -64,6 +65,7 @@ SqlResult<Outcome> PragmaRunner::outcome_for(const ParsedStatement& s) {
   if (pragma.name == "transaction_id") return name_.run_pragma(s);
   if (pragma.name == "rights") return rights_.list(s);
   if (pragma.name == "stray_roles") return rights_.stray_roles(s);
+  if (pragma.name == "key_sequences") return pragma.assigns ? set_key_sequence(s) : list_key_sequences(s);
   if (pragma.name == "size_limit") return shown_size_limit(s, catalog_);
   if (pragma.name == "statistics") return pragma_statistics(s, executor_, catalog_.statistics());
   if (is_group_request(pragma)) return move_tables(s);
@@ -108,6 +110,40 @@ SqlResult<Outcome> PragmaRunner::transaction_isolation(const ParsedStatement& s)
   for (const auto& [level, text] : isolation_names)
     if (same_name(pragma.value, text)) return block_.set_isolation(level), changed_setting(s);
   return refuse("no such isolation level: " + pragma.value + ": it is serializable, snapshot or read_committed", Code::usage);
+}
+
+/// Only the strict ones: any other continues above the rows that are loaded, as in SQLite.
+SqlResult<Outcome> PragmaRunner::list_key_sequences(const ParsedStatement& s) {
+  const auto schema = txn_.present_schema();
+  const auto hidden = privileges_.hidden();
+  Outcome outcome{result_of(s), {{"name", "TEXT"}, {"seq", "INTEGER"}}};
+  for (const auto& [id, table] : schema->tables) {
+    if (!has_key_sequence(table) || !key_sequence_of(table).is_strict) continue;
+    if (hidden && hidden->contains(to_lower(table.name))) continue;
+    const auto last = catalog_.row_ids().last(id);
+    if (!last) return std::unexpected(to_sql_error(last.error()));
+    outcome.rows.push_back({table.name, last->value_or(0)});
+  }
+  outcome.result.rows = outcome.rows.size();
+  return outcome;
+}
+
+SqlResult<Outcome> PragmaRunner::set_key_sequence(const ParsedStatement& s) {
+  const std::string& text = s.head.pragma.value;
+  const size_t equals = text.rfind('=');
+  const char* const end = text.data() + text.size();
+  int64_t last = -1;
+  if (equals == std::string::npos || std::from_chars(text.data() + equals + 1, end, last).ptr != end || last < 0)
+    return refuse("key_sequences takes a table and the last number that it has drawn, as 'item=41'", Code::usage);
+  const auto schema = txn_.present_schema();
+  const Table* const table = schema->find_table(text.substr(0, equals));
+  if (table == nullptr || !has_key_sequence(*table))
+    return refuse("there is no table " + text.substr(0, equals) + " whose key numbers its rows", Code::not_found);
+  if (auto may = block_.check_writable(); !may) return std::unexpected(may.error());
+  if (const auto known = privileges_.rights(); !known) return std::unexpected(to_sql_error(known.error()));
+  if (!privileges_.may(Right::update, table->id))
+    return std::unexpected(to_sql_error({SqlState::insufficient_privilege, "permission denied for table " + table->name}));
+  return changed_setting(s, with_sqlstate(catalog_.row_ids().restart(table->id, static_cast<uint64_t>(last) + 1)));
 }
 
 SqlResult<Outcome> PragmaRunner::table_groups(const ParsedStatement& s) {

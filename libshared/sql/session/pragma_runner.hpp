@@ -27,6 +27,8 @@ class PragmaRunner : private SessionContext {
   SqlResult<Outcome> as_of_system_time(const ParsedStatement& s);
   SqlResult<Outcome> seen(const ParsedStatement& s);
   SqlResult<Outcome> transaction_isolation(const ParsedStatement& s);
+  SqlResult<Outcome> list_key_sequences(const ParsedStatement& s);
+  SqlResult<Outcome> set_key_sequence(const ParsedStatement& s);
   SqlResult<Outcome> table_groups(const ParsedStatement& s);
   SqlResult<Outcome> move_tables(const ParsedStatement& s);
 

@@ -87,3 +87,17 @@ TEST_CASE("a sink that fails ends the dump, and the transaction it read in") {
   CHECK(done.error().message == "full");
   CHECK_FALSE(session->in_transaction());
 }
+
+TEST_CASE("PRAGMA key_sequences sets a counter below the highest key, and refuses what is no table and number") {
+  test::MemoryGateway memory;
+  const auto session = memory.session();
+  for (const char* sql : {"CREATE TABLE \"a=b\" (id /* sequence mode: strict */ INTEGER PRIMARY KEY)", "CREATE TABLE plain (a)",
+                          "INSERT INTO \"a=b\" VALUES (900)", "PRAGMA key_sequences='a=b=41'", "BEGIN",
+                          "INSERT INTO \"a=b\" DEFAULT VALUES"})
+    REQUIRE_MESSAGE(session->execute(sql), sql);
+  const std::string text = dump_of(*session, {});
+  CHECK(text.contains("VALUES(42);\n"));
+  CHECK(text.ends_with("PRAGMA key_sequences='a=b=42';\n"));
+  for (const std::string value : {"41", "a=b", "a=b=", "a=b=-1", "a=b=4x", "a=b=9223372036854775808", "plain=1", "none=1"})
+    CHECK_MESSAGE(!session->execute("PRAGMA key_sequences='" + value + "'"), value);
+}
