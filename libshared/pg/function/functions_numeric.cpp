@@ -357,6 +357,7 @@ void to_real(const Call& call) {
   if (narrow == value || (narrow != 0 && !std::isinf(narrow))) return call.give_value(narrow);
   call.fail(SqlState::numeric_value_out_of_range, narrow == 0 ? "value out of range: underflow" : "value out of range: overflow");
 }
+void real_for_column(const Call& call) { call.give(stored_real(codec::to_owned(call.view(0)))); }
 
 // Money is calculated in cents.
 
@@ -609,6 +610,7 @@ constinit const FunctionList numeric_functions{
     Function{"pg_int8", 1, entry<to_integer<oid::int8>>}.steadily().in_batches(kernels::with<kernels::to_integer, 64>),
     Function{"pg_float4", 1, strict<to_real<oid::float4>>},
     Function{"pg_float8", 1, strict<to_real<oid::float8>>}.in_batches(kernels::to_float8),
+    Function{"pg_stored_real", 1, strict<real_for_column>},
 };
 constinit const AggregateList numeric_aggregates{
     spread<true, true>("stddev"),

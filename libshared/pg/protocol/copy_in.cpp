@@ -173,6 +173,7 @@ SqlResult<void> CopyIn::copy_rows() {
                    : copy.command.binary && has_records(copy.types[i]) ? take_records(*fields[i], copy.types[i], *copy.schema)
                    : copy.types[i] == oid::interval ? take_fitted(*fields[i], copy.declared[i], format, state_.settings.zone()) : take_value(*fields[i], copy.types[i], format, state_.settings.zone());
       if (value && copy.types[i] == oid::name && state_.settings.parsed().strict) value = name_of_text(*fields[i]);
+      if (value && is_real(copy.types[i]) && state_.settings.parsed().strict) value = stored_real(*std::move(value));
       if (value && !copy.command.binary && has_records(copy.types[i]))
         value = with_stored_times(std::get<std::string>(*value), copy.types[i], *copy.schema, state_.settings.zone());
       if (value) value = fitted(*std::move(value), copy.declared[i]);

@@ -117,6 +117,12 @@ std::string char_text(int8_t number) {
                     : std::string(number == 0 ? 0 : 1, static_cast<char>(number));
 }
 
+SqlResult<codec::Value> stored_real(codec::Value value) {
+  const auto* const real = std::get_if<double>(&value);
+  if (real == nullptr || *real != 0 || !std::signbit(*real)) return value;
+  return refuse(SqlState::feature_not_supported, "storing -0 in a column is not supported: add 0 to it, or turn ddb.strict off");
+}
+
 SqlResult<codec::Value> fitted(codec::Value value, DeclaredType type) {
   if (auto* const text = std::get_if<std::string>(&value)) {
     if (type.drops_zeros) return without_zeros(*text, type.oid);

@@ -28,6 +28,9 @@ codec::Value nearest_number(std::string_view text);
 /// 0A000 if it does not, as from 16 digits on. 22003.
 SqlResult<codec::Value> stored_number(const Decimal& number, int precision, int scale);
 
+/// The value, for a column of floating-point numbers under ddb.strict. 0A000: it is -0, whose sign SQLite drops.
+SqlResult<codec::Value> stored_real(codec::Value value);
+
 /// Doubles are rounded, halves to the even one; text is read. 22003, 22P02.
 SqlResult<int64_t> integer_value(const codec::ValueView& value, uint32_t type);
 

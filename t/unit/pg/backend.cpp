@@ -298,6 +298,13 @@ TEST_CASE("COPY in, text and CSV") {
   CHECK(talk.sql("SELECT a, b FROM t WHERE a > 3") == "T a:23,b:25\nD 4|x,\"y\"\n\nD 5|NULL\nD 6|\nC SELECT 3\nZ I\n");
 }
 
+TEST_CASE("under ddb.strict COPY refuses -0, which a column would store as 0") {
+  Talk talk;
+  talk.sql("SET ddb.strict = on; CREATE TABLE t (a float8)");
+  CHECK(talk.sql("COPY t FROM STDIN") == "G\n");
+  CHECK(talk.ask(message('d', "0\n-0.5\n-0\n") + message('c')).starts_with("E 0A000 COPY t, line 3: storing -0"));
+}
+
 TEST_CASE("a COPY that fails leaves nothing, and what the client still sends is ignored") {
   Talk talk;
   talk.sql("CREATE TABLE t (a int PRIMARY KEY, b text)");

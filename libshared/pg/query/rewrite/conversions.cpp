@@ -111,6 +111,14 @@ Value converted_to_array(const Rewriter& rewriter, Value value, uint32_t type) {
   return called("pg_array_cast", value, type, {from, to});
 }
 
+/// Under ddb.strict a column refuses -0, which it would store as 0.
+Value with_sign_checked(const Rewriter& rewriter, Value value) {
+  if (!rewriter.context.strict || rewriter.context.in_definition || !is_real(value.type()) || value.form == Form::null)
+    return value;
+  if (value.form == Form::constant && !value.literal.starts_with("-0")) return value;
+  return called("pg_stored_real", value, value.type());
+}
+
 /// `declared`: the type of the column, as its table has it.
 Value fitted_to_column(const Rewriter& rewriter, Value value, const Kind& kind, std::string_view declared) {
   const uint32_t type = kind.type;
@@ -140,10 +148,11 @@ Value assigned_to_column(const Rewriter& rewriter, Value value, const Kind& kind
   if (type == oid::unknown && declares_numeric_bits(declared)) return called("pg_stored_bits", checked(std::move(value)), type);
   if (type == oid::unknown || from == dynamic) return as_number(std::move(value));  // SQLite stores anything there
   // Such a column has all digits of a double, and keeps those that were written.
-  if (from == oid::float4 && sql::equal_nocase(declared, "real")) return called("pg_real", value, type);
+  if (from == oid::float4 && sql::equal_nocase(declared, "real"))
+    return with_sign_checked(rewriter, called("pg_real", value, type));
   Value out = fitted_to_column(rewriter, convert(rewriter, std::move(value), type), kind, declared);
   if (type == oid::bpchar) out.kind.modifier = kind.modifier;  // which stands for its spaces (TY1)
-  return out;
+  return with_sign_checked(rewriter, std::move(out));
 }
 
 }  // namespace
