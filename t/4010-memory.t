@@ -71,6 +71,11 @@ test_expect_success 'a full temporary disk fails the statement, and the transact
 	cat err && test "$(grep -c 53100 err)" = 2 && test "$(answer "SELECT max(n) FROM item")" = 5
 '
 
+test_expect_success 'a temporary table that exceeds a quota says so' '
+	fails_with 58030 "CREATE TEMP TABLE scratch (pad text); INSERT INTO scratch SELECT repeat(chr(97), 1000) FROM generate_series(1, 100000)" &&
+	grep TMPDIR err
+'
+
 test_expect_success 'the limit of a transaction is a setting, and new tables have none' '
 	! ddb-route --transaction-max 1MB -c "UPDATE item SET n = 0 WHERE id < 2000" 2>err && grep "limit of 1048576.*--transaction-max" err &&
 	DDB_TRANSACTION_MAX=1MB ddb-route -t 120s --memory 64MB \

@@ -37,11 +37,13 @@ std::unexpected<SqlError> StatementErrors::of_step() const {
   const auto of_stage = work_.stages().take_error();
   const auto of_read = work_.tables().take_error();
   const auto of_sequence = work_.sequences().take_error();
+  const bool lacks_disk = code == SQLITE_FULL || (code & 0xff) == SQLITE_IOERR;  // a quota gives the second
   // SQLite may have rolled back its own transaction, which has the changes of temporary tables.
-  if ((code == SQLITE_NOMEM || code == SQLITE_FULL) && work_.temporary().used() && sqlite3_get_autocommit(work_.db()) != 0)
+  if ((code == SQLITE_NOMEM || lacks_disk) && work_.temporary().used() && sqlite3_get_autocommit(work_.db()) != 0)
     txn_.set_lost();
   if (code == SQLITE_NOMEM) error = out_of_memory("a value").error();
-  if (code == SQLITE_FULL) error.hint = "name a directory with room for temporary files in TMPDIR";
+  if ((code & 0xff) == SQLITE_IOERR) error = {SqlState::io_error, "cannot use a temporary file: " + error.message};
+  if (lacks_disk) error.hint = "name a directory with room for temporary files in TMPDIR";
   if (progress_.has_error()) return std::unexpected(progress_.take_error());
   if (auto raised = std::exchange(stack_.frame().raised, std::nullopt)) return std::unexpected(*std::move(raised));
   if (of_stage) return of_store(*of_stage);
