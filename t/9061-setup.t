@@ -30,6 +30,10 @@ outdate() {
 processes() {
 	ssh 10.0.0.1 'grep -slxE "ddb-(oracle|node|route|console)" /proc/[0-9]*/comm; true'
 }
+# signal_oracles SIGNAL: to those of machines 2 and 3.
+signal_oracles() {
+	for n in 2 3; do ssh "10.0.0.$n" "kill -$1 \$(grep -slx ddb-oracle /proc/[0-9]*/comm | cut -d / -f 3)" || return; done
+}
 # addresses_of stores|members: their last numbers.
 addresses_of() {
 	ddb-oracle "$1" | sed -n 's/.*	10[.]0[.]0[.]\([0-9]*\):.*/\1/p' | sort | xargs
@@ -107,6 +111,11 @@ test_expect_long 'of two bundles at once, only one restarts while its node stays
 	test_start one bundle 1 && test_start two bundle 2 && test_within 90 grep "has to wait" one.err two.err && test_within 60 sql "SELECT * FROM t" &&
 	for n in 1 2; do ssh 10.0.0.$n "rm /etc/ddb/node-1 && systemctl stop ddb-node@1 && systemctl start --no-block ddb-node@1" || return; done &&
 	{ wait "$(cat one.pid)" || wait "$(cat two.pid)"; } && test_within 120 bundle 1 && test_within 120 bundle 2
+'
+
+test_expect_long 'oracles that answer late are not taken for a cluster that is down' '
+	outdate 1 node && processes >before && signal_oracles STOP && { test_expect_code 75 bundle 1; waited=$?; } &&
+	signal_oracles CONT && test $waited = 0 && processes | test_cmp before - && test_within 120 bundle 1
 '
 
 test_expect_long 'a dry run says that an oracle is needed; -r restarts it, and so does any run in a cluster that is down' '

@@ -14,6 +14,8 @@ bool is_at_place(const std::string& address, const std::string& place) {
   return address == place || address.starts_with(place + ':');
 }
 
+bool is_down(const RangeHealth& group) { return !group.leader && !group.has_quorum(); }
+
 /// The oracle in the form of a range, with the ids of its members as nodes.
 RangeHealth oracle_as_range(const ClusterHealth& health) {
   RangeHealth group;
@@ -58,7 +60,8 @@ struct PlannedStop {
   }
 
   Result<void> check(const std::string& name, const RangeHealth& earlier, const RangeHealth& group) const {
-    if (group.voters() == 1 || (!group.leader && !group.has_quorum())) return {};
+    // One look cannot tell a voter that is down from one that answers late.
+    if (group.voters() == 1 || (is_down(earlier) && is_down(group))) return {};
     bool is_affected = false;
     std::set<NodeId> healthy;
     std::string reasons;

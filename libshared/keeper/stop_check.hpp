@@ -9,7 +9,7 @@
 namespace ddb::keeper {
 
 /// Succeeds if the oracle and each range keep a healthy majority without the servers at these places, each HOST or HOST:PORT.
-/// A group with a single voter, or one that has lost its majority already, has nothing to wait for and is left out.
+/// A group with a single voter, or one without a majority in both looks, has nothing to wait for and is left out.
 /// `earlier` is a look from about a second before: a replica lags if it has not applied what another had then.
 /// Errors: try_again, which names a voter that does not count; not_found: no server is at one of the places;
 /// unavailable: most of the oracle is down; refused: the cluster denies access.

@@ -128,8 +128,8 @@ install_units() {
 # stop_if_spare ADDRESS SERVICE...: the lock keeps bundles that run at the same time from counting on each other's servers.
 stop_if_spare() {
 	ddb-status can-stop "$1" || {
-		# A cluster that is down has nothing to lose, but it looks the same from behind a broken link.
-		[ $? = 69 ] && ! for one in $oracles; do probe "$one" 7101; done | grep -q unreachable
+		# A cluster that is down has nothing to lose, but a slow one looks the same, as does one behind a broken link.
+		[ $? = 69 ] && [ "$(for one in $oracles; do probe "$one" 7101; done | grep -c closed)" -ge 2 ]
 		return
 	}
 	# shellcheck disable=SC2016  # for the inner shell

@@ -78,6 +78,8 @@ TEST_CASE("a stop tells what is down already from what is unknown") {
   cluster.range().up = {NodeId{1}};
   CHECK(cluster.stop("m2") != "yes");
   cluster.range().leader = {};
+  CHECK(cluster.stop("m1") == "range 7 would lose its majority, because node 2 is down and node 3 is down");
+  cluster.earlier = cluster.now;
   CHECK(cluster.stop("m1") == "yes");
   cluster.now.no_metadata = Error{Code::unavailable, "no answer", {}, {}};
   CHECK(cluster.stop("m1") == "the state of the ranges is unknown: no answer");
