@@ -55,6 +55,11 @@ test_expect_success 'a process that has got the id of an ended one is left alone
 	test_expect_code 143 test_stop other
 '
 
+test_expect_success 'and so is one whose id is the port in postmaster.pid' '
+	test_start other sleep 999 && inner "echo 0 | cat - \"$trash/other.pid\" >postmaster.pid; test_done" &&
+	test_expect_code 143 test_stop other
+'
+
 mkdir -p suite/scripts suite/t
 cp "$top/scripts/run-tests" suite/scripts/
 cp -r "$top/t/lib" suite/t/

@@ -55,12 +55,11 @@ test_may_retry= # a set-up is running or has failed, and no case has failed befo
 test_end_processes() {
 	test_booted=$(sed -n 's/^btime //p' /proc/stat)
 	find "$trash" \( -name pid -o -name '*.pid' \) -type f -printf '%Ts %p\n' 2>/dev/null | while read -r test_noted test_file; do
-		while read -r test_pid || [ -n "$test_pid" ]; do
-			read -r test_stat <"/proc/$test_pid/stat" || continue
-			# shellcheck disable=SC2086  # the fields after its name; the 20th is its start, in hundredths of a second since the boot
-			set -- ${test_stat##*) }
-			[ $((test_booted + ${20} / 100)) -gt $((test_noted + 2)) ] || kill -KILL "$test_pid"
-		done <"$test_file"
+		# Only the first line: PostgreSQL's postmaster.pid goes on with other numbers, such as its port.
+		read -r test_pid <"$test_file" && read -r test_stat <"/proc/$test_pid/stat" || continue
+		# shellcheck disable=SC2086  # the fields after its name; the 20th is its start, in hundredths of a second since the boot
+		set -- ${test_stat##*) }
+		[ $((test_booted + ${20} / 100)) -gt $((test_noted + 2)) ] || kill -KILL "$test_pid"
 	done 2>/dev/null
 }
 
