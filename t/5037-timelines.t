@@ -22,11 +22,12 @@ refuses() { # STATUS PATTERN ARGUMENT...
 timelines() { # DIR
 	ddb-backup list --no-header "$1" | cut -f 7 | uniq
 }
-has_saved() { # DIR TIMESTAMP
-	test "$(ddb-backup list --no-header "$1" | tail -n 1 | cut -f 6)" -gt "$2"
+has_saved() { # DIR TIMESTAMP [TIMELINE]
+	test "$(ddb-backup list --no-header "$1" ${3:+--timeline "$3"} | tail -n 1 | cut -f 6)" -gt "$2"
 }
-catches_up() { # DIR
-	test_within 60 has_saved "$1" "$(ddb-oracle time --no-header --tsv | cut -f 1)"
+# A restart puts timestamps ahead of the clock, so an abandoned timeline may end after the present.
+catches_up() { # DIR [TIMELINE]
+	test_within 60 has_saved "$1" "$(ddb-oracle time --no-header --tsv | cut -f 1)" "${2-}"
 }
 damage() { # FILE
 	printf XXXX | dd of="$1" bs=1 seek=$(($(wc -c <"$1") / 2)) conv=notrunc
@@ -96,8 +97,8 @@ test_expect_success 'J37: a restore passes over a damaged full backup, and never
 test_expect_success 'J31: a writer that outlives the return to a snapshot branches, and ddb-status says so' '
 	cluster_down && cp -a cluster snapshot && cluster_up && pay 2 29 && catches_up live && test "$(timelines live)" = first &&
 	cluster_down && rm -r cluster && mv snapshot cluster && cluster_up && pay 3 50 &&
-	test_within 60 eval "timelines live | grep -vx first" && catches_up live && ! test_stop follow &&
-	theirs=$(timelines live | grep -vx first) && restores 149,1,50 live --timeline "$theirs" && restores 170,30,0 live --timeline first &&
+	test_within 60 eval "timelines live | grep -vx first" && theirs=$(timelines live | grep -vx first) && catches_up live "$theirs" &&
+	! test_stop follow && restores 149,1,50 live --timeline "$theirs" && restores 170,30,0 live --timeline first &&
 	save incr live && { ddb-status check || :; } | grep "live began a new timeline"
 '
 
