@@ -73,11 +73,13 @@ test_expect_success 'a damaged list revokes no less' '
 	test_expect_code 77 ddb-oracle time --certs first/op && mv good keys/revoked
 '
 
+# The last oracle waits for absent peers. By itself it would end at once, because its own registration is refused.
 test_expect_success 'metrics and /readyz know the authority' '
 	ends=$(date -d "$(openssl x509 -in keys/ca.crt -noout -enddate | cut -d = -f 2)" +%s) && page metrics | grep -x "ddb_authority_expiry_timestamp_seconds $ends" &&
 	after ddb-keys -d keys revoke g && page readyz | grep "it is revoked" && ! test_stop route KILL &&
 	openssl x509 -in keys/ca.crt -signkey keys/ca.key -days 0 -out second/ca.crt &&
-	test_start late ddb-oracle serve --certs second/m -d late -l 127.0.0.1:$((base + 5)) --metrics 127.0.0.1:$((base + 4)) &&
+	test_start late ddb-oracle serve --certs second/m -d late -l 127.0.0.1:$((base + 5)) --metrics 127.0.0.1:$((base + 4)) \
+		--peers "$(seq -s , -f 127.0.0.1:%g $((base + 5)) $((base + 7)))" &&
 	test_within 30 eval "page readyz | grep \"has expired (the authority\""
 '
 
