@@ -124,6 +124,13 @@ assert db.execute(query).fetchall() == [(3,)]
 db.create_function("length", 1, lambda text: 2 * len(text), deterministic=True)
 assert db.execute(query).fetchall() == [(6,)]
 assert any(row[3] == "BATCHES" for row in db.execute("EXPLAIN QUERY PLAN " + query))
+calls = []
+db.create_function("regexp", 2, lambda pattern, text: calls.append(text), deterministic=True)
+db.executescript("INSERT INTO word VALUES ('e'), ('f'); CREATE VIEW noted AS SELECT w REGEXP '' FROM word")
+for query in "SELECT * FROM noted", "WITH part AS (SELECT * FROM noted) SELECT * FROM part":
+    calls.clear()
+    db.execute(query).close()
+    assert calls == ["a"], (query, calls)
 db.set_authorizer(lambda action, table, column, *_: sqlite3.SQLITE_DENY if column == "w" else sqlite3.SQLITE_OK)
 try:
     db.execute(query)

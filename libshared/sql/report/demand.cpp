@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "sql/optimize/long_reads.hpp"
 #include "sql/read/read_plan.hpp"
 #include "sql/report/order_checks.hpp"
 #include "sql/report/subqueries.hpp"
@@ -18,6 +19,10 @@ std::vector<const optimize::Source*> readers_of(Planning& planning, const Syntax
     for (const optimize::Source& source : block.sources)
       if (planning.names.query_of(source) == &query) readers.push_back(&source);
   return readers;
+}
+
+bool may_recur(const SyntaxNode& query, const SyntaxNode& reader) {
+  return reader.span.last <= query.span.last && query.parent->is(NodeKind::common_table);
 }
 
 /// `select`: that of the column's source.
@@ -77,7 +82,7 @@ bool is_demand_partial(Planning& planning, const SyntaxNode& select, bool stream
   if (readers.size() > 1) return streams;
   const optimize::Block& block = *readers.front()->block;
   const SyntaxNode& reader = planning.names.select_of(block);
-  if (reader.span.last <= query.span.last && query.parent->is(NodeKind::common_table)) return true;  // it may be recursive
+  if (may_recur(query, reader)) return true;
   if (streams && (block.sources.size() > 1 || !block.limit.empty() || !block.where.empty())) return true;
   return restricts_source(planning, *readers.front()) ||
          is_demand_partial(planning, reader, streams && !planning.names.has_groups(reader));
@@ -93,6 +98,17 @@ bool may_be_read_in_part(Planning& planning, const SyntaxNode& select) {
   return is_demand_partial(planning, select, !has_groups && !block.distinct && !planning.names.has_windows(select));
 }
 
+bool streams_to_client(Planning& planning, const SyntaxNode& select) {
+  const SyntaxNode& query = *select.parent;
+  if (!optimize::streams_rows(planning.rewrite, planning.names.block_of(select))) return false;
+  if (query.parent == nullptr) return true;
+  if (planning.names.has_windows(select)) return false;
+  return std::ranges::any_of(readers_of(planning, query), [&](const optimize::Source* source) {
+    const SyntaxNode& reader = planning.names.select_of(*source->block);
+    return !may_recur(query, reader) && !planning.names.has_windows(reader) && streams_to_client(planning, reader);
+  });
+}
+
 bool is_read_in_order(Planning& planning, const SyntaxNode& select) {
   NameResolver& names = planning.names;
   const SyntaxNode& query = *select.parent;
@@ -104,10 +120,9 @@ bool is_read_in_order(Planning& planning, const SyntaxNode& select) {
     if (std::ranges::count(planning.leaves, source) > 0) return false;
     const optimize::Block& block = *source->block;
     const SyntaxNode& reader = names.select_of(block);
-    const bool may_recur = reader.span.last <= query.span.last && query.parent->is(NodeKind::common_table);
     // SQLite would test the reader's conditions before the SELECT's joins.
     const bool merges = (!block.where.empty() || block.sources.size() > 1) && !names.has_windows(select);
-    return may_recur || merges || block.distinct || !block.limit.empty() || names.has_groups(reader) ||
+    return may_recur(query, reader) || merges || block.distinct || !block.limit.empty() || names.has_groups(reader) ||
            names.has_windows(reader) || is_read_in_order(planning, reader);
   });
 }

@@ -7,6 +7,8 @@ namespace ddb::sql::report {
 
 /// True if SQLite may move a condition of another query into the SELECT, or may stop reading before it has seen all rows.
 bool may_be_read_in_part(Planning& planning, const SyntaxNode& select);
+/// True if the statement can return its first rows before the SELECT has computed its last, also through views and subqueries.
+bool streams_to_client(Planning& planning, const SyntaxNode& select);
 /// True if a query that SQLite runs may give another answer when the SELECT's rows come in another order.
 bool is_read_in_order(Planning& planning, const SyntaxNode& select);
 /// True if SQLite joins the SELECT's rows, in an order that a step may change, for an aggregate or a LIMIT that would show that.

@@ -87,8 +87,7 @@ class SelectPlanner {
     std::vector<ColumnId> returned;
     for (const Computed& column : remainder_.columns()) returned.push_back(column.id);
     if (!prune_columns(*tree, returned)) return std::unexpected("a subquery depends on rows that it cannot be joined with");
-    const bool streams = select_.parent->parent == nullptr && !top_ && !has_aggregate_operator(*tree) &&
-                         optimize::streams_rows(planning_.rewrite, block_);
+    const bool streams = !top_ && !has_aggregate_operator(*tree) && streams_to_client(planning_, select_);
     return PlannedSelect{
         {*std::move(tree), output_, remainder_.declaration(), streams, std::move(checks), planning_.checks.constants()},
         remainder_.replacements()};
