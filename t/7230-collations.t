@@ -1,5 +1,6 @@
 #!/bin/sh
 # Databases with a locale: their keys, their copies, and a gateway with another version of ICU (SV5).
+unset DDB_TEST_BATCHES # they only scan, so they answer what is refused here
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 command -v psql >/dev/null || test_skip_all "psql is missing"
