@@ -22,8 +22,10 @@ test_expect_success 'random queries and changes' 'agree postgresql 250 $(seq "$(
 test_expect_success 'deep shapes of joins, compounds and views' 'agree_on_shapes'
 newest=$top/build/sqlite/lib
 if [ -f "$newest/libsqlite3.so.0" ]; then
-	test_expect_success 'both with the newest SQLite' '
-		(export LD_LIBRARY_PATH="$newest" && pg_up newest --data newest && agree_on_shapes && agree postgresql 250 $(seq "$(test_size 1 100)"))
+	test_expect_success 'both with the newest SQLite, which folds a test of a constant into a number' '
+		(export LD_LIBRARY_PATH="$newest" && pg_up newest --data newest && agree_on_shapes &&
+			test "$(answer "SELECT n FROM generate_series(1, 2) n ORDER BY 1 IS NOT NULL, -n" | xargs)" = "2 1" &&
+			agree postgresql 250 $(seq "$(test_size 1 100)"))
 	'
 else
 	test_skip 'both with the newest SQLite' 'no newer SQLite in build/sqlite: scripts/check fetches it'

@@ -12,6 +12,7 @@
 #include "pg/query/rewrite/results.hpp"
 #include "pg/query/rewrite/volatility.hpp"
 #include "pg/query/tree/build.hpp"
+#include "pg/query/tree/constants.hpp"
 #include "pg/query/tree/correlation.hpp"
 #include "pg/query/tree/walk.hpp"
 
@@ -19,8 +20,7 @@ namespace ddb::pg::queries {
 
 namespace {
 
-/// SQLite would take a number for a place.
-Value as_group_key(const Value& key) { return key.form == Form::constant ? null_value() : ordered(key); }
+Value as_group_key(const Value& key) { return resembles_place(key) ? null_value() : ordered(key); }
 
 bool has_own_aggregate(const Value& value) {
   if (value.own.has(Trait::aggregate)) return value.source.empty();

@@ -10,6 +10,7 @@
 #include "pg/query/rewrite/results.hpp"
 #include "pg/query/rewrite/volatility.hpp"
 #include "pg/query/tree/build.hpp"
+#include "pg/query/tree/constants.hpp"
 #include "pg/query/tree/correlation.hpp"
 #include "pg/query/tree/walk.hpp"
 
@@ -96,8 +97,7 @@ void sort(Rewriter& rewriter, Select& select, std::vector<SortKey> keys) {
   if (select.shape != Select::Shape::change &&
       std::ranges::any_of(keys, [&](const SortKey& key) { return reads_outer(key.value, select.from); }))
     select = with_keys_below(rewriter, std::move(select), keys);
-  // SQLite would take a number for a place.
-  std::erase_if(keys, [](const SortKey& key) { return key.value.form == Form::constant || key.value.form == Form::null; });
+  std::erase_if(keys, [](const SortKey& key) { return resembles_place(key.value) || key.value.form == Form::null; });
   select.order = sorting(rewriter, std::move(keys));
   for (SortKey& key : select.order) {
     if (key.target == SIZE_MAX || !key.value.has(Trait::subquery) || key.value.type() == oid::jsonb) continue;

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cmath>
 
 #include "base/text.hpp"
@@ -9,6 +10,35 @@
 #include "pg/type/values.hpp"
 
 namespace ddb::pg::queries {
+
+namespace {
+
+const Value& without_signs(const Value& value) {
+  const bool has_sign = value.op == Op::prefix && (value.symbol == Operator::plus || value.symbol == Operator::minus);
+  return has_sign || value.op == Op::parentheses ? without_signs(value.operands[0]) : value;
+}
+
+/// The parser of a new SQLite turns this into 0 or 1.
+bool tests_literal(const Value& value, Operator test) {
+  if (value.op != Op::infix || value.symbol != test || value.operands[1].op != Op::null) return false;
+  const Op tested = without_signs(value.operands[0]).op;
+  return tested == Op::number || tested == Op::text || tested == Op::blob;
+}
+
+bool folds_to_zero(const Value& value) {
+  const Value& core = without_signs(value);
+  return tests_literal(core, Operator::is) ||
+         (core.op == Op::infix && core.symbol == Operator::logical_and && std::ranges::any_of(core.operands, folds_to_zero));
+}
+
+}  // namespace
+
+bool resembles_place(const Value& key) {
+  if (key.form == Form::constant) return true;
+  if (key.op == Op::number && key.type() == dynamic) return false;  // it is one, among results that only SQLite can count
+  const Value& core = without_signs(key);
+  return core.op == Op::number || tests_literal(core, Operator::is_not) || folds_to_zero(core);
+}
 
 Value untyped_constant(std::string text) {
   Value out = text_constant(std::move(text), oid::unknown);

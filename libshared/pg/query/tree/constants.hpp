@@ -15,6 +15,8 @@ Read value_at(SqlResult<Read> result, size_t offset) {
   return *std::move(result);
 }
 
+/// True for a constant that SQLite might take for the place of a result in GROUP BY or ORDER BY: 1, +1, or 1 IS NULL.
+bool resembles_place(const Value& key);
 /// Makes a literal in quotes that has no type yet.
 Value untyped_constant(std::string text);
 /// `value`: as SQLite holds one of this type.
