@@ -23,6 +23,8 @@ struct SeriesTable : FallibleTable {
       if (constraint.usable == 0) return SQLITE_CONSTRAINT;
       at[constraint.iColumn - 1] = i;
     }
+    // For each operand of an OR, an old SQLite also asks with that condition alone.
+    if (at[0] < 0 && at[1] < 0 && info.nConstraint > 0) return SQLITE_CONSTRAINT;
     if (at[0] < 0 || at[1] < 0) return report({SqlState::undefined_function, "generate_series takes a start and a stop"});
     int arguments = 0;
     for (const int i : at) {
