@@ -118,13 +118,19 @@ class BlockSplitter {
     else if (!groups && !has_windows_ && order_ != nullptr && !block_.limit.empty()) split_.reduction = Reduction::first_rows;
   }
 
+  /// SQLite's parser also makes an integer of `x AND 0` and of `1 IS NULL`.
+  bool may_be_integer(const SyntaxNode& expression) const {
+    const SyntaxNode& core = ColumnBinder::without_collation(expression);
+    if (core.is(NodeKind::unary) || core.is(NodeKind::null_test) || (core.is(NodeKind::binary) && s_.is(core.token, "IS")))
+      return may_be_integer(core[0]);
+    return core.is(NodeKind::literal) || core.is(NodeKind::conjunction);
+  }
+
   void add_output(const SyntaxNode& result) {
     if (result.is(NodeKind::star)) return expand_star(result);
-    const SyntaxNode* core = &ColumnBinder::without_collation(result[0]);
-    while (core->is(NodeKind::unary)) core = &ColumnBinder::without_collation((*core)[0]);
     // In GROUP BY or ORDER BY, a bare integer would be a position.
     const std::string sql =
-        fmt::format(fmt::runtime(core->is(NodeKind::literal) ? "coalesce({}, NULL)" : "({})"), s_.cut(result[0].span));
+        fmt::format(fmt::runtime(may_be_integer(result[0]) ? "coalesce({}, NULL)" : "({})"), s_.cut(result[0].span));
     outputs_.push_back({result.token != SyntaxNode::no_token ? s_.name(result.token) : "", sql, result[0].span});
   }
 
