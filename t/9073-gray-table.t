@@ -110,7 +110,7 @@ terms() {
 	done
 }
 stays_calm() {
-	terms >before && start_clients --clients 16 || return
+	start_clients --clients 16 && terms >before || return
 	for _ in $(seq "$(test_size 2 20)"); do
 		sleep 1 && serves 50 && is_quiet || return
 	done

@@ -67,11 +67,13 @@ TEST_CASE("TS1: an interrupt does not hide a temporary table from the planner") 
   test::Database database;
   std::unique_ptr<sql::Session> session;
   bool interrupts = false;
-  session = database.session({.yield = [&] { interrupts ? session->interrupt() : void(); }});
+  int sent = 0;
+  session = database.session({.yield = [&] { interrupts ? (++sent, session->interrupt()) : void(); }});
   std::string tables = "CREATE TABLE t (n);";
   for (int i = 0; i < 100; ++i) tables += "CREATE TEMP TABLE other" + std::to_string(i) + " (n);";
   REQUIRE(test::script(*session, tables + "CREATE TEMP TABLE t (n)").empty());
-  for (int i = 0; i < 200; ++i) {
+  // Time slices decide where an interrupt comes, and only some end within the planner's query.
+  for (int i = 0; sent < 2000; ++i) {
     const std::string insert = "INSERT INTO t VALUES (" + std::to_string(i) + ")";
     interrupts = true;
     const bool is_done = session->execute(insert).has_value();
