@@ -94,23 +94,26 @@ class ReportGrammar {
                      "p y LEFT JOIN %T x ON x.id = y.n", "p y RIGHT JOIN q x ON x.id = y.n", "p x JOIN q y USING (id)"});
       case 'D': return pick({"", " DESC", " NULLS LAST"});
       default:
-        return pick(
-            {"SELECT %G, %G FROM %R WHERE %W", "SELECT %G FROM %R", "SELECT %E, %G, %G FROM %R WHERE %W GROUP BY 1 ORDER BY 1%D",
-             "SELECT %E AS k, %G AS g FROM %R GROUP BY k HAVING k > %V OR g > 2 ORDER BY g, k%D LIMIT 4",
-             "SELECT upper(x.c), x.c = 'B', x.s = 3, x.a < '3', %G FROM %R GROUP BY x.c, x.s, x.a ORDER BY x.c, x.s, x.a",
-             "SELECT 2, %E, %G FROM %R GROUP BY 1, 2 ORDER BY 2", "SELECT x.s, max(x.id) FROM %T x WHERE %W",
-             "SELECT x.n, rank() OVER (ORDER BY %G) FROM %R GROUP BY x.n ORDER BY 1",
-             "SELECT DISTINCT %E, %E FROM %R WHERE %W ORDER BY 1%D, 2",
-             "SELECT x.n > 1 AND 0, x.n, count(*) FROM %T x GROUP BY 1, 2 ORDER BY 1, 2",
-             "SELECT * FROM %T x WHERE %W ORDER BY %E%D, id LIMIT 5 OFFSET ?1",
-             "SELECT x.id, %E AS n FROM %T x ORDER BY n%D, n + 0, 1 LIMIT %N", "SELECT x.id FROM %R WHERE %W ORDER BY x.c, 1",
-             "SELECT x.id, x.n + 1 AS m FROM %T x WHERE \"m\" > 2 ORDER BY 1",
-             "SELECT s = 3, g FROM (SELECT x.s, %G AS g FROM %R GROUP BY 1) ORDER BY s",
-             "WITH w AS (SELECT * FROM %T x WHERE %W) SELECT %G FROM w x",
-             "SELECT (SELECT %G FROM %R WHERE %W), (SELECT count(*) FROM %R)",
-             "SELECT o, (SELECT count(*) FROM %T x WHERE x.n = \"o\") FROM (SELECT id AS o FROM p) ORDER BY 1",
-             "SELECT x.n, (SELECT count(*) FROM p WHERE p.a = x.n) FROM %T x GROUP BY 1 ORDER BY 1",
-             "SELECT x.n, count(*) FROM %R GROUP BY 1 UNION ALL SELECT 99, %G FROM %R ORDER BY 1"});
+        return pick({"SELECT %G, %G FROM %R WHERE %W",
+                     "SELECT %G FROM %R",
+                     "SELECT %E, %G, %G FROM %R WHERE %W GROUP BY 1 ORDER BY 1%D",
+                     "SELECT %E AS k, %G AS g FROM %R GROUP BY k HAVING k > %V OR g > 2 ORDER BY g, k%D LIMIT 4",
+                     "SELECT upper(x.c), x.c = 'B', x.s = 3, x.a < '3', %G FROM %R GROUP BY x.c, x.s, x.a ORDER BY x.c, x.s, x.a",
+                     "SELECT 2, %E, %G FROM %R GROUP BY 1, 2 ORDER BY 2",
+                     "SELECT x.s, max(x.id) FROM %T x WHERE %W",
+                     "SELECT x.n, rank() OVER (ORDER BY %G) FROM %R GROUP BY x.n ORDER BY 1",
+                     "SELECT DISTINCT %E, %E FROM %R WHERE %W ORDER BY 1%D, 2",
+                     "SELECT x.n > 1 AND 0, x.n, count(*) FROM %T x GROUP BY 1, 2 ORDER BY 1, 2",
+                     "SELECT * FROM %T x WHERE %W ORDER BY %E%D, id LIMIT 5 OFFSET ?1",
+                     "SELECT x.id, %E AS n FROM %T x ORDER BY n%D, n + 0, 1 LIMIT %N",
+                     "SELECT x.id FROM %R WHERE %W ORDER BY x.c, 1",
+                     "SELECT x.id, x.n + 1 AS m FROM %T x WHERE \"m\" > 2 ORDER BY 1",
+                     "SELECT s = 3, g FROM (SELECT x.s, %G AS g FROM %R GROUP BY 1) ORDER BY s",
+                     "WITH w AS (SELECT * FROM %T x WHERE %W) SELECT %G FROM w x",
+                     "SELECT (SELECT %G FROM %R WHERE %W), (SELECT count(*) FROM %R)",
+                     "SELECT o, (SELECT count(*) FROM %T x WHERE x.n = \"o\") FROM (SELECT id AS o FROM p) ORDER BY 1",
+                     "SELECT x.n, (SELECT count(*) FROM p WHERE p.a = x.n) FROM %T x GROUP BY 1 ORDER BY 1",
+                     "SELECT x.n, count(*) FROM %R GROUP BY 1 UNION ALL SELECT 99, %G FROM %R ORDER BY 1"});
     }
   }
 
