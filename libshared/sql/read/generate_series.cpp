@@ -15,6 +15,8 @@ struct SeriesTable : FallibleTable {
     return std::make_unique<SeriesTable>();
   }
 
+  int report_missing_bounds() { return report({SqlState::undefined_function, "generate_series takes a start and a stop"}); }
+
   int best_index(sqlite3_index_info& info) {
     int at[3] = {-1, -1, -1};
     for (int i = 0; i < info.nConstraint; ++i) {
@@ -23,9 +25,12 @@ struct SeriesTable : FallibleTable {
       if (constraint.usable == 0) return SQLITE_CONSTRAINT;
       at[constraint.iColumn - 1] = i;
     }
-    // For each operand of an OR, an old SQLite also asks with that condition alone.
-    if (at[0] < 0 && at[1] < 0 && info.nConstraint > 0) return SQLITE_CONSTRAINT;
-    if (at[0] < 0 || at[1] < 0) return report({SqlState::undefined_function, "generate_series takes a start and a stop"});
+    // For each operand of an OR, an old SQLite also asks without the arguments. It chooses this plan only if there are none.
+    if (at[0] < 0 && at[1] < 0) {
+      info.estimatedCost = 1e99;
+      return SQLITE_OK;
+    }
+    if (at[0] < 0 || at[1] < 0) return report_missing_bounds();
     int arguments = 0;
     for (const int i : at) {
       if (i < 0) continue;
@@ -41,6 +46,7 @@ struct SeriesTable : FallibleTable {
 class SeriesCursor : public sqlite3_vtab_cursor {
  public:
   int filter(int, std::span<sqlite3_value*> values) {
+    if (values.empty()) return static_cast<SeriesTable*>(pVtab)->report_missing_bounds();
     at_ = sqlite3_value_int64(values[0]);
     stop_ = sqlite3_value_int64(values[1]);
     step_ = values.size() > 2 ? sqlite3_value_int64(values[2]) : 1;

@@ -653,6 +653,8 @@ TEST_CASE("generate_series, which SQLite's shell has and its library lacks") {
   CHECK(run(*session, "SELECT count(*) FROM generate_series(9223372036854775806, 9223372036854775807)") == "2\n");
   CHECK(run(*session, "SELECT count(*) FROM generate_series(1, NULL)") == "0\n");
   CHECK(run(*session, "SELECT value FROM generate_series(1, 5) WHERE value < 2 OR value > 4") == "1\n5\n");
+  CHECK(run(*session, "SELECT value FROM generate_series(1, 2) WHERE value < value OR value > 1") == "2\n");
+  CHECK(run(*session, "SELECT value FROM generate_series WHERE value = 1") == "Error: generate_series takes a start and a stop\n");
   CHECK(run(*session, "SELECT value FROM generate_series(1, 2, 0)") == "Error: step size cannot equal zero\n");
   CHECK(run(*session, "SELECT value FROM generate_series(1)") == "Error: generate_series takes a start and a stop\n");
 }
