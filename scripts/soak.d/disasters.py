@@ -1,7 +1,6 @@
 """Events that give a cluster a second history, or cost it most copies. They run one by one, after the clients have stopped."""
 
 import shutil
-import time
 from collections import defaultdict
 from random import Random
 
@@ -46,12 +45,11 @@ def return_to_snapshot(world: World, random: Random) -> None:
         for store in *cluster.oracles, *cluster.nodes:
             shutil.rmtree(store.name)
             shutil.copytree(f"snapshot/{store.name}", store.name)
-        # A restart puts timestamps ahead of the clock, and a restore does not choose between timelines that overlap.
-        end = (world.bucket.ends()[abandoned] >> 16) / 1000
-        world.harness.wait_until(lambda: time.time() > end, "the abandoned timeline ends in the future")
     world.workload.commit_steps(3)
-    world.bucket.save_all(cluster)
-    world.checker.check_backup([BUCKET], world.model.acknowledged())
+    # Time goes on from the snapshot, so both timelines may cover the same seconds. A restore then does not choose.
+    end = world.bucket.ends()[abandoned]
+    world.harness.wait_until(lambda: int(cluster.rows("ddb-oracle", "time")[0]["timestamp"]) > end, "the oracle's time lags")
+    world.checker.check_backup([BUCKET, "--timeline", world.bucket.save_all(cluster)], world.model.acknowledged())
     check_timeline(world, abandoned, lost)
 
 
