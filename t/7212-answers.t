@@ -24,7 +24,7 @@ newest=$top/build/sqlite/lib
 if [ -f "$newest/libsqlite3.so.0" ]; then
 	test_expect_success 'both with the newest SQLite, which folds a test of a constant into a number' '
 		(export LD_LIBRARY_PATH="$newest" && pg_up newest --data newest && agree_on_shapes &&
-			test "$(answer "SELECT n FROM generate_series(1, 2) n ORDER BY 1 IS NOT NULL, -n" | xargs)" = "2 1" &&
+			test "$(answer "SELECT n FROM generate_series(1, 2) n ORDER BY 1 IS NOT NULL, (n > 1 AND 1 IS NULL) IS NOT NULL, -n" | xargs)" = "2 1" &&
 			agree postgresql 250 $(seq "$(test_size 1 100)"))
 	'
 else

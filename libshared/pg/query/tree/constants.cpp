@@ -18,17 +18,23 @@ const Value& without_signs(const Value& value) {
   return has_sign || value.op == Op::parentheses ? without_signs(value.operands[0]) : value;
 }
 
-/// The parser of a new SQLite turns this into 0 or 1.
-bool tests_literal(const Value& value, Operator test) {
-  if (value.op != Op::infix || value.symbol != test || value.operands[1].op != Op::null) return false;
-  const Op tested = without_signs(value.operands[0]).op;
-  return tested == Op::number || tested == Op::text || tested == Op::blob;
+bool is_null_test(const Value& value, Operator test) {
+  return value.op == Op::infix && value.symbol == test && value.operands[1].op == Op::null;
+}
+
+bool folds_to_zero(const Value& value);
+
+/// The parser of a new SQLite makes a literal of a literal's test for NULL, and of an AND with a zero.
+bool folds_to_literal(const Value& value) {
+  const Value& core = without_signs(value);
+  if (is_null_test(core, Operator::is_not)) return folds_to_literal(core.operands[0]);
+  return core.op == Op::number || core.op == Op::text || core.op == Op::blob || folds_to_zero(core);
 }
 
 bool folds_to_zero(const Value& value) {
   const Value& core = without_signs(value);
-  return tests_literal(core, Operator::is) ||
-         (core.op == Op::infix && core.symbol == Operator::logical_and && std::ranges::any_of(core.operands, folds_to_zero));
+  if (is_null_test(core, Operator::is)) return folds_to_literal(core.operands[0]);
+  return core.op == Op::infix && core.symbol == Operator::logical_and && std::ranges::any_of(core.operands, folds_to_zero);
 }
 
 }  // namespace
@@ -36,8 +42,7 @@ bool folds_to_zero(const Value& value) {
 bool resembles_place(const Value& key) {
   if (key.form == Form::constant) return true;
   if (key.op == Op::number && key.type() == dynamic) return false;  // it is one, among results that only SQLite can count
-  const Value& core = without_signs(key);
-  return core.op == Op::number || tests_literal(core, Operator::is_not) || folds_to_zero(core);
+  return folds_to_literal(key);
 }
 
 Value untyped_constant(std::string text) {
