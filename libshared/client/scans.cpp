@@ -85,7 +85,9 @@ void Scans::give(const ScanPtr& scan, std::vector<env::KeyValue> rows) {
 void Scans::ask(const ScanPtr& scan) {
   const auto waits = [](const Piece& piece) { return piece.read == 0 && !piece.rows; };
   auto held = std::ranges::count_if(scan->pieces, std::not_fn(waits));
-  for (auto piece = scan->pieces.begin(); piece != scan->pieces.end() && held <= scan->request.ahead; ++piece) {
+  // Later pieces may fill the window, if the caller has narrowed it. They leave only after the first one, so that is always read.
+  const auto first = scan->pieces.begin();
+  for (auto piece = first; piece != scan->pieces.end() && (piece == first || held <= scan->request.ahead); ++piece) {
     if (!waits(*piece)) continue;
     ask(scan, piece);
     ++held;

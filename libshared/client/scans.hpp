@@ -4,8 +4,8 @@
 //                             ^--- the range was split, or nobody answered
 //
 // In scan order the first pieces are under way or hold rows: one, and as many as may be read ahead. So a scan keeps at most
-// (1 + ahead) * bytes_max of rows in memory, and a row of each piece more. Each piece is a read of its own at the
-// transaction's read_ts (R6).
+// (1 + ahead) * bytes_max of rows in memory, and a row of each piece more. If `ahead` falls between two pages, what was read stays,
+// and the first piece is read besides. Each piece is a read of its own at the transaction's read_ts (R6).
 //
 // X6: if a range looks at many more rows than it answers with, the rest of a piece is cut into parts, which its replicas read at the
 // same time. Neighbours among their answers are joined up to the size of a page.

@@ -140,6 +140,31 @@ TEST_CASE_FIXTURE(World, "the next page of a range goes before ranges behind it,
   CHECK(asked() == Keys{"b3", "c"});
 }
 
+TEST_CASE_FIXTURE(World, "a scan goes on if what it has read ahead exceeds a window that became narrower") {
+  scan({.span = {"", ""}, .rows_max = 2, .ahead = 3});
+  for (const Bytes start : {"b", "c", "d"}) rows(start, {start + "1"});
+  rows("", {"a1"}, KeySpan{"a2", "b"});
+  SUBCASE("after a page") {
+    next(1);
+    rows("a2", {"a2"}, KeySpan{"a3", "b"});
+    next(1);
+  }
+  SUBCASE("after a piece without rows") {
+    next(0);
+    rows("a2", {}, KeySpan{"a3", "b"});
+  }
+  SUBCASE("after a split") {
+    next(0);
+    learn(1, "", "a3", 2);
+    learn(9, "a3", "b", 2);
+    answer("a2", std::unexpected(wrong_range));
+    rows("a2", {});
+  }
+  REQUIRE(asked() == Keys{"a3"});
+  rows("a3", {"a3"});
+  CHECK(got() == Keys{"a3"});
+}
+
 TEST_CASE_FIXTURE(World, "downwards as well") {
   scan({.span = {"b", ""}, .reverse = true, .rows_max = 2, .ahead = 1});
   CHECK(asked() == Keys{"f", "e"});
@@ -237,7 +262,7 @@ TEST_CASE_FIXTURE(World, "X6: only a scan that gets few of the rows is read in p
 }
 
 TEST_CASE("X6: parts that are answered in any order give each row once, in order, and in bounded memory") {
-  for (uint64_t seed = 1; seed <= 200; ++seed) {
+  for (uint64_t seed = 1; seed <= 400; ++seed) {
     CAPTURE(seed);
     Random random{seed};
     World world;
@@ -264,8 +289,10 @@ TEST_CASE("X6: parts that are answered in any order give each row once, in order
       world.answer(request.scan->start, std::move(reply));
     };
     const auto ahead = static_cast<uint32_t>(random.below(8));
+    const bool narrows = seed > 200;
     for (std::optional<KeySpan> rest = KeySpan{"a", "c"}; rest; rest = world.page->value().rest) {
-      world.scan({.span = *rest, .rows_max = 8, .ahead = ahead, .select = "some"});
+      const auto window = narrows ? static_cast<uint32_t>(random.below(ahead + 1)) : ahead;
+      world.scan({.span = *rest, .rows_max = 8, .ahead = window, .select = "some"});
       while (!world.page || (!world.reads.empty() && random.below(2) == 0)) {
         REQUIRE(!world.reads.empty());
         answer_one();
@@ -275,6 +302,6 @@ TEST_CASE("X6: parts that are answered in any order give each row once, in order
     }
     CHECK(found == expected);
     CHECK(most_at_once <= ahead + 1);
-    if (ahead >= Scans::parts_max && one_in > 4) CHECK(most_at_once >= 3);
+    if (!narrows && ahead >= Scans::parts_max && one_in > 4) CHECK(most_at_once >= 3);
   }
 }
