@@ -11,16 +11,25 @@ namespace {
 
 constexpr size_t changed_spans_max = 64;
 
-/// Otherwise a migration of thousands of small databases would search the whole history once for each.
-bool is_cheaper_to_reread(env::State& state, const std::vector<env::MetaSpan>& spans, uint64_t revisions) {
-  constexpr uint64_t revisions_for_free = 256, revisions_per_key = 16;
-  uint64_t affordable = revisions_for_free;
-  const auto cursor = state.cursor(env::Table::data);
-  for (const env::MetaSpan& span : spans) {
-    for (bool on = cursor->seek(span.key); on && affordable < revisions && span.contains(cursor->key()); on = cursor->next())
-      affordable += revisions_per_key;
+/// Otherwise a migration or a restore of thousands of small databases would search the whole history once for each.
+/// Costs are in bytes of history; a key that is read anew is also sent and parsed. The test itself decodes nothing.
+bool is_cheaper_to_reread(env::State& state, const env::MetaChangesQuery& query) {
+  constexpr uint64_t row_cost_min = 1024, cost_for_free = 256 * row_cost_min, reread_factor = 16;
+  const auto history = state.cursor(env::Table::txn), keys = state.cursor(env::Table::data);
+  bool has_more = history->seek(history_key(query.since.next()));
+  uint64_t history_cost = 0, affordable = cost_for_free;
+  const auto exceeds_affordable = [&] {
+    for (; has_more && history_cost < affordable; has_more = history->next())
+      history_cost += std::max<uint64_t>(history->value().size(), row_cost_min);
+    return has_more;
+  };
+  for (const env::MetaSpan& span : query.spans) {
+    for (bool on = exceeds_affordable() && keys->seek(span.key); on && span.contains(keys->key()); on = keys->next()) {
+      affordable += reread_factor * std::max<uint64_t>(keys->value().size(), row_cost_min);
+      if (!exceeds_affordable()) return false;
+    }
   }
-  return affordable < revisions;
+  return has_more;
 }
 
 }  // namespace
@@ -31,7 +40,7 @@ Result<proto::MetaChangesPage> read_changes(env::State& state, const Record& rec
   if (query.through && query.through < query.since) return fail(Code::usage, "a query for changes ends before it begins");
   const Revision through = query.through ? query.through : record.revision;
   if (query.since < record.compacted || std::max(query.since, through) > record.revision ||
-      (!query.through && is_cheaper_to_reread(state, query.spans, through.value - query.since.value)))
+      (!query.through && is_cheaper_to_reread(state, query)))
     return fail(Code::too_old, "the oracle cannot tell the changes since revision " + std::to_string(query.since.value),
                 "read the keys anew");
 

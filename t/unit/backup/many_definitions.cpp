@@ -59,6 +59,26 @@ std::vector<env::MetaOp> large_puts(int count) {
   return ops;
 }
 
+TEST_CASE_FIXTURE(ServedOracle, "many definitions: a small copy is read anew after much history of other keys (O2)") {
+  const auto changes_since = [&](Revision since) { return meta.changes({{env::MetaSpan::of_prefix("small/")}, since}); };
+  const Revision start = group.put("small/1", "");
+  for (int i = 0; i < 200; ++i) group.put("other", "");
+  const Revision before_many = group.put("small/2", "");
+  CHECK(changes_since(start).value().events.size() == 1);
+
+  for (int i = 0; i < 300; ++i) group.put("other", "");
+  CHECK(changes_since(before_many).error().code == Code::too_old);
+
+  const Revision before_large = group.put("small/3", "");
+  REQUIRE(meta.large_txn({}, large_puts(14)).value().succeeded);
+  const Revision last = group.put("small/4", "");
+  REQUIRE(last.value - before_large.value < 20);
+  const auto after_large = changes_since(before_large);
+  REQUIRE(!after_large);
+  CHECK(after_large.error().code == Code::too_old);
+  CHECK(meta.changes({{env::MetaSpan::of_prefix("small/")}, before_large, last}).value().events.size() == 1);
+}
+
 TEST_CASE_FIXTURE(ServedOracle, "many definitions: pages give a range at one revision while it changes (O2, O4)") {
   const Revision start = group.put("start", "");
   REQUIRE(meta.large_txn({}, large_puts(14)).value().succeeded);
