@@ -14,6 +14,7 @@
 #include "pg/type/composite.hpp"
 #include "pg/type/name_resolver.hpp"
 #include "pg/type/namespaces.hpp"
+#include "pg/type/system_relations.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/schema/twin_names.hpp"
 
@@ -203,11 +204,12 @@ std::string shown_to(std::string_view definition, const sql::Schema& schema, con
 
 std::string with_relation_bound(std::string_view query, std::string_view name, const sql::Schema& schema,
                                 std::string_view stored) {
-  if (sql::stored_spelling(schema, stored).empty()) return std::string{query};
+  const bool is_stored = !sql::stored_spelling(schema, stored).empty();
+  if (!is_stored && find_system_relation(name) == nullptr) return std::string{query};
   sql::Edits edits{query};
   find_mentions(query, schema, [&](const Mention& one, size_t offset) {
     if (one.kind == Mention::Of::relation && one.space.empty() && one.name == name)
-      edits.insert(offset, sql::quote_name(place_of(schema, stored).schema) + ".");
+      edits.insert(offset, is_stored ? sql::quote_name(place_of(schema, stored).schema) + "." : "pg_catalog.");
   });
   return edits.apply();
 }

@@ -24,7 +24,7 @@ std::string shown_definition(std::string_view sql, const sql::Schema& schema);
 /// as that of pg_dump does, what lies there is called public.item.
 std::string shown_to(std::string_view definition, const sql::Schema& schema, const std::vector<std::string>& path);
 
-/// A query in which the relation `name`, where it has no schema, goes on meaning `stored` after another of that name has been created.
+/// A query in which the relation `name`, where it has no schema, goes on meaning `stored`, or the catalog, after another of that name is created.
 std::string with_relation_bound(std::string_view query, std::string_view name, const sql::Schema& schema,
                                 std::string_view stored);
 

@@ -54,6 +54,9 @@ void find_stored(const Context& context, std::string_view space, From& from, Sou
     source.has_hidden = from.columns.empty();  // its own tables may not exist yet
   } else if (const SystemRelation* const catalog = from.table == nullptr ? catalog_named(space, name) : nullptr) {
     from.name = catalog->sql_name;
+    if (context.schema.find_table(from.name) != nullptr || context.schema.find_view(from.name) != nullptr)  // SQLite prefers it
+      unsupported(fmt::format("reading a catalog beside public.{}", from.name), from.offset,
+                  "give that relation another name or schema");
     for (const auto& [column, type] : catalog->columns) from.columns.push_back({std::string{column}, {.type = type}});
     source.has_hidden = true, source.table = system_table;
   } else if (sql::find_sequence(context.schema, sql::quote_name(from.name))) {
