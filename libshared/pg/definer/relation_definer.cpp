@@ -195,7 +195,7 @@ std::string RelationDefiner::create_as(const CreateAsCommand& command, std::span
   std::string tag = create({.sql = command.definition, .at_commit = command.at_commit},
                            command.insertion.empty() && command.fills ? parameters : parameters.first(0), false);
   if (!command.insertion.empty()) {
-    const auto insertion = must(unplaced(planner().read_own(command.insertion)));
+    const auto insertion = must(unplaced(planner().read_filling(command.insertion)));
     NoRows none;
     SqlResult<sql::StatementResult> filled;
     const auto fill = [&](uint64_t) {
@@ -509,7 +509,7 @@ std::string RelationDefiner::refresh_materialized(const MaterializedCommand& com
     if (command.filled && state().settings.parsed().strict) must(check_populated(find_query(*now, name)->sql, *now));
     as_owner(*table, [&] {
       execute_own("DELETE FROM " + sql::quote_name(name));
-      if (command.filled) execute_own(must(planner().read_own(insertion))->sql());
+      if (command.filled) execute_own(must(planner().read_filling(insertion))->sql());
     });
     return "REFRESH MATERIALIZED VIEW";
   });

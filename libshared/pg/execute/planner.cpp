@@ -52,6 +52,14 @@ SqlResult<std::shared_ptr<Statement>> Planner::read_own(std::string_view text) {
   return read(std::move(reading));
 }
 
+SqlResult<std::shared_ptr<Statement>> Planner::read_filling(std::string_view text) {
+  if (auto known = look_for(text); !known) return std::unexpected(known.error());
+  const auto schema = schema_for(text);
+  Reading reading = reading_of(*schema, text);
+  reading.rights = {};
+  return read(std::move(reading));
+}
+
 SqlResult<void> Planner::look_for(std::string_view text) {
   const auto known = connection_.is_open() && !transaction_.has_failed() ? connection_->look_for(text) : Result<void>{};
   return known ? SqlResult<void>{} : std::unexpected(sql::to_sql_error(known.error()));
@@ -60,11 +68,17 @@ SqlResult<void> Planner::look_for(std::string_view text) {
 SqlResult<std::shared_ptr<Statement>> Planner::read(std::string_view text, std::span<const uint32_t> parameter_types) {
   if (auto known = look_for(text); !known) return std::unexpected(known.error());
   if (const size_t at = explained_execute(text); at > 0) return read_explained_execute(text, at);
+  const auto schema = schema_for(text);
+  return read(reading_of(*schema, text, parameter_types));
+}
+
+/// The present one, or that of the text's AS OF SYSTEM TIME.
+std::shared_ptr<const sql::Schema> Planner::schema_for(std::string_view text) {
   if (!connection_.is_open() && !transaction_.has_failed() && sql::find_as_of(sql::parse_statement(text)))
     (void)transaction_.ready_session();  // which knows dropped tables
   auto schema = schemas_.with_temporaries();
   if (auto past = connection_.is_open() && !transaction_.has_failed() ? schemas_.past(text) : nullptr) schema = std::move(past);
-  return read(reading_of(*schema, text, parameter_types));
+  return schema;
 }
 
 SqlResult<std::shared_ptr<Statement>> Planner::read(Reading reading) {

@@ -26,6 +26,8 @@ class Planner {
   Reading reading_of(const sql::Schema& schema, std::string_view text = {}, std::span<const uint32_t> parameter_types = {});
   /// Reads a statement that ddb has written itself, to which ddb.strict does not apply.
   SqlResult<std::shared_ptr<Statement>> read_own(std::string_view text);
+  /// Reads the INSERT that fills a table from a client's query. ddb.strict applies, but the table's schema needs no USAGE.
+  SqlResult<std::shared_ptr<Statement>> read_filling(std::string_view text);
   /// Learns of a definition that another gateway has just committed, if the text may concern it.
   SqlResult<void> look_for(std::string_view text);
   /// `parameter_types`: as far as the client has declared them.
@@ -55,6 +57,7 @@ class Planner {
 
  private:
   std::shared_ptr<const sql::Schema> schema_of_names();
+  std::shared_ptr<const sql::Schema> schema_for(std::string_view text);
   SqlResult<std::shared_ptr<Statement>> read_explained_execute(std::string_view text, size_t at);
   SqlResult<std::shared_ptr<Statement>> planned(std::string_view text, std::vector<uint32_t> types);
   SqlResult<sql::Session::Description> describe_sql(const std::string& sql, const sql::ViewPaths* paths = nullptr);

@@ -15,6 +15,7 @@
 #include "pg/query/tree/type_rules.hpp"
 #include "pg/routine/predictor.hpp"
 #include "pg/type/composite.hpp"
+#include "pg/type/numbers.hpp"
 #include "pg/type/range.hpp"
 #include "sql/execute/prefetcher.hpp"
 #include "sql/execute/restore.hpp"
@@ -128,6 +129,10 @@ bool Activation::fire(const Cache::Trigger& trigger, const sql::Firing& firing) 
     if (const auto composite = text != nullptr && is_composite(type) ? Composite::find(values().schema(), type) : std::nullopt)
       *text = composite->value(values().schema(), *text, Zeros::dropped).value_or(*text);
     else if (text != nullptr) *text = without_zeros(*text, type);
+  }
+  for (size_t i = 0; i < firing.new_row.size() && trigger.command.timing == "BEFORE"; ++i) {
+    if (!is_real((*trigger.row.fields)[i].kind.type)) continue;
+    if (const auto stored = stored_real(firing.new_row[i]); !stored && values().reading({}).strict) stop(stored.error());
   }
   return true;
 }

@@ -113,7 +113,7 @@ Value converted_to_array(const Rewriter& rewriter, Value value, uint32_t type) {
 
 /// Under ddb.strict a column refuses -0, which it would store as 0.
 Value with_sign_checked(const Rewriter& rewriter, Value value) {
-  if (!rewriter.context.strict || rewriter.context.in_definition || !is_real(value.type()) || value.form == Form::null)
+  if (!rewriter.context.strict || rewriter.context.is_stored() || !is_real(value.type()) || value.form == Form::null)
     return value;
   if (value.form == Form::constant && !value.literal.starts_with("-0")) return value;
   return called("pg_stored_real", value, value.type());
@@ -152,7 +152,7 @@ Value assigned_to_column(const Rewriter& rewriter, Value value, const Kind& kind
     return with_sign_checked(rewriter, called("pg_real", value, type));
   Value out = fitted_to_column(rewriter, convert(rewriter, std::move(value), type), kind, declared);
   if (type == oid::bpchar) out.kind.modifier = kind.modifier;  // which stands for its spaces (TY1)
-  return with_sign_checked(rewriter, std::move(out));
+  return is_integer(from) || from == oid::numeric ? out : with_sign_checked(rewriter, std::move(out));
 }
 
 }  // namespace
