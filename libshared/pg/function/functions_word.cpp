@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "pg/function/call.hpp"
+#include "pg/function/double_metaphone.hpp"
 #include "pg/type/scan.hpp"
 #include "pg/type/utf8.hpp"
 #include "sql/tsearch/on_demand.hpp"
@@ -141,12 +142,17 @@ SqlResult<std::string> metaphone(std::string_view text, int64_t most) {
   return out.substr(0, static_cast<size_t>(most));
 }
 
+std::string metaphone_code(std::string_view text, int32_t alternate) {
+  MetaphoneCodes codes = double_metaphone(text);
+  return std::move(alternate != 0 ? codes.alternate : codes.primary);
+}
+
 }  // namespace
 
 constinit const FunctionList word_functions{
     Function{"pg_normalize", strict<in_normal_form>}, Function{"pg_levenshtein", 6, strict<edit_distance>},
     Function{"pg_soundex", strict<soundex>},          Function{"pg_difference", strict<shared_sounds>},
-    Function{"pg_metaphone", strict<metaphone>},
+    Function{"pg_metaphone", strict<metaphone>},      Function{"pg_dmetaphone", 2, strict<metaphone_code>},
 };
 
 }  // namespace ddb::pg
