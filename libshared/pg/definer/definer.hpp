@@ -83,7 +83,7 @@ class Definer {
   std::vector<codec::Value> first_row(const std::string& query);
   /// A statement of any kind, as a part of this one.
   void perform(Statement& statement);
-  /// The same of texts in PostgreSQL's dialect.
+  /// The same of texts that ddb has written in PostgreSQL's dialect, to which ddb.strict does not apply.
   void perform_all(const std::vector<std::string>& statements);
 
   /// Gives objects other texts, as a part of the open or the implicit transaction. The caller has checked the role's rights.

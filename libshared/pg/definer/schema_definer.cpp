@@ -66,7 +66,9 @@ void SchemaDefiner::create_elements(const SchemaCommand& command) {
   if (command.elements.empty()) return;
   const std::string path = *state().settings.get("search_path");
   (void)state().settings.set("search_path", sql::quote_name(command.names.front()) + ", " + path);
-  const auto made = define::caught([&] { perform_all(command.elements); });
+  const auto made = define::caught([&] {
+    for (const std::string& text : command.elements) perform(*must(unplaced(planner().read(text))));
+  });
   (void)state().settings.set("search_path", path);
   must(made);
 }
