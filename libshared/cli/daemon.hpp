@@ -13,6 +13,7 @@
 #include "cli/key_watch.hpp"
 #include "cli/log.hpp"
 #include "cli/ready.hpp"
+#include "cli/stop_signals.hpp"
 #include "cli/tool.hpp"
 #include "net/keys.hpp"
 #include "net/loop.hpp"
@@ -62,7 +63,7 @@ class Daemon {
   Daemon(std::string log, Duration spin) : path_{std::move(log)}, spin_{spin} {}
 
   /// `Server` as server::NodeStores is. Returns when it has stopped or failed. One that finds its data damaged and can mend them goes on
-  /// after that, in the same process.
+  /// after that, in the same process, unless it was told to stop.
   template <class Server, class Options>
   Result<void> run(const Options& options, const std::string& farewell) {
     ignore_hangups();
@@ -71,12 +72,16 @@ class Daemon {
     }
     if (auto fit = prepare_keys(log_, options.insecure); !fit) return fit;
     for (;;) {
+      std::optional<StopSignals> signals{std::in_place};
       auto ended = live<Server>(options, farewell);
+      const bool is_told_to_stop = signals->have_come();
+      signals.reset();  // mending may take long, and a signal may end it at any point
       ignore_hangups();
       if (ended || ended.error().code != Code::bad_data) return ended;
       if constexpr (requires { Server::mend(options, server::Events{}, Error{}); }) {
         const auto mended = Server::mend(options, {.warning = [this](const std::string& line) { log_.warning(as_event("trouble", line)); }, .failed = {}}, ended.error());
         if (!mended) return std::unexpected(mended.error());
+        if (*mended && is_told_to_stop) return log_.info("event=stopped"), Result<void>{};
         if (*mended) continue;
       }
       return ended;
