@@ -71,7 +71,7 @@ test_expect_success 'zeroed pages under the leader' 'rows_are first && fails zer
 test_expect_success 'pages in the place of others' 'settle && fails swap first && is_mended first'
 
 test_expect_success 'a node that finds damage in its last flush still ends' '
-	settle && rows_are first && follower=node-1 && { test "$(cluster_leader)" != node-1 || follower=node-2; } &&
+	settle && rows_are first && follower="node-1" && { test "$(cluster_leader)" != node-1 || follower="node-2"; } &&
 	pid=$(cluster_pid $follower) && damage zero "$(state_of $follower)" first &&
 	ddb-route -c "UPDATE t SET text = text || 1 WHERE id % 100 = 0" && kill -TERM "$pid" && test_within 60 test_gone "$pid" &&
 	cluster_up && rows_are first && test_within 60 rebuilt
