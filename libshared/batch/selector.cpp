@@ -32,8 +32,9 @@ class RowTest {
     }
   }
 
-  /// nullopt: the row is damaged.
+  /// Every row passes a program without steps. nullopt: the row is damaged.
   std::optional<bool> passes(codec::SelectedRow& row) {
+    if (values_.empty()) return true;
     for (Node& node : nodes_) {
       codec::ValueView value;
       if (node.column && !row.read(*node.column, value)) return std::nullopt;
@@ -133,9 +134,7 @@ bool Selector::wants_chunks() const {
   return gathers() ? gathered_ <= chunked_results_max : !selection.condition.empty();
 }
 
-Result<std::optional<BytesView>> Selector::take(BytesView key, BytesView row) {
-  return take(key, row, state_->program.steps.empty());
-}
+Result<std::optional<BytesView>> Selector::take(BytesView key, BytesView row) { return take(key, row, false); }
 
 Result<std::optional<BytesView>> Selector::take(BytesView key, BytesView row, bool has_passed) {
   State& s = *state_;

@@ -245,6 +245,7 @@ TEST_CASE("a chunk of rows gives the same answer as each row by itself") {
     Selection selection = about_rows();
     selection.condition = {any_test(), any_test(), {.op = random.one_in(2) ? SelectOp::both : SelectOp::either}};
     if (random.one_in(2)) selection.condition.push_back({.op = SelectOp::negate});
+    if (round % 4 == 0) selection.condition.clear();
     if (round % 3 == 0) {
       selection.totals = {{.total = static_cast<SelectTotal>(1 + random.below(5)), .column = 2, .collation = collation}};
       selection.group_by.assign(random.below(2), 1);
