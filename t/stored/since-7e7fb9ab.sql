@@ -1,0 +1,31 @@
+-- Collations, hash and nested partitions, a dot in a name, a strict serial key, options of a view, and grants that name no object.
+CREATE COLLATION caseless (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+CREATE TABLE member (name text COLLATE caseless PRIMARY KEY, town text COLLATE "de-x-icu", free int4multirange);
+CREATE INDEX member_town ON member (town);
+INSERT INTO member VALUES ('Ada', 'Zwickau', '{[1,3),[5,7)}'), ('bo', 'Ölde', '{}');
+CREATE TABLE reading (meter int, day date, amount int, PRIMARY KEY (meter, day)) PARTITION BY HASH (meter);
+CREATE TABLE reading_0 PARTITION OF reading FOR VALUES WITH (MODULUS 2, REMAINDER 0);
+CREATE TABLE reading_1 PARTITION OF reading FOR VALUES WITH (MODULUS 2, REMAINDER 1) PARTITION BY RANGE (day);
+CREATE TABLE reading_1_rest PARTITION OF reading_1 DEFAULT;
+INSERT INTO reading SELECT n, '2027-01-01', n * 10 FROM generate_series(1, 6) AS n;
+SET ddb.strict = on;
+CREATE TABLE "ticket.v2" (id serial PRIMARY KEY, seat int);
+INSERT INTO "ticket.v2" VALUES (50, 1);
+RESET ddb.strict;
+CREATE VIEW front WITH (security_barrier) AS SELECT * FROM "ticket.v2" WHERE seat < 10 WITH CHECK OPTION;
+CREATE MATERIALIZED VIEW total AS SELECT sum(amount) AS amount FROM reading;
+CREATE ROLE usher;
+GRANT SELECT ON ALL TABLES IN SCHEMA public TO usher;
+ALTER TABLE member ENABLE ROW LEVEL SECURITY;
+CREATE POLICY near ON member TO usher USING (town < 'P');
+-- check
+SELECT name, free FROM member WHERE name = 'ADA';
+SELECT town FROM member ORDER BY town;
+SELECT meter FROM reading_0 ORDER BY 1;
+SELECT sum(amount) FROM reading_1_rest;
+BEGIN;
+INSERT INTO front (seat) VALUES (2) RETURNING id < 50;
+INSERT INTO member (name) VALUES ('BO') ON CONFLICT DO NOTHING RETURNING name;
+ROLLBACK;
+SELECT * FROM total;
+SELECT policyname, cmd FROM pg_policies WHERE tablename = 'member';
