@@ -279,6 +279,13 @@ class PathPlanner {
     }
   }
 
+  /// True if SQLite may read once for each value of this constraint. It passes a whole list only among the first constraints and
+  /// arguments, and shows a later one as an equality. Taking several of those would read once for each combination of their values.
+  bool may_be_looped(int i) const {
+    const bool is_late = i >= lists_told_max || std::ssize(used_) >= lists_told_max;
+    return is_late && info_->aConstraint[i].op == SQLITE_INDEX_CONSTRAINT_EQ && !selectivity_.is_literal(i);
+  }
+
   /// What the path's keys do not settle.
   void take_filter() {
     const bool scans = plan_.path.kind == KeyPath::Kind::column;  // the path is SQLite's: the ranges know nothing of it
@@ -286,6 +293,7 @@ class PathPlanner {
       const auto op = constraint_op(info_->aConstraint[i].op);
       const uint32_t id = column_id(table_, info_->aConstraint[i].iColumn);
       if (!op || !usable(i, id) || !tells(info_, i, outer_joins_) || (!scans && std::ranges::find(used_, i) != used_.end()) || !is_stored(table_, id)) continue;
+      if (may_be_looped(i)) continue;
       FilterTerm term{.op = *op, .column = id, .collation = Collation::binary, .argument = -1};
       const bool value = *op != FilterTerm::Op::is_null && *op != FilterTerm::Op::not_null;
       const auto collation = collation_named(sqlite3_vtab_collation(info_, i));
@@ -317,6 +325,7 @@ class PathPlanner {
   void take_expressions() {
     for (int i = 0; i < info_->nConstraint; ++i) {
       if (!narrows(i) && !(is_expression(i) && usable(i, column_id(table_, info_->aConstraint[i].iColumn)))) continue;
+      if (may_be_looped(i)) continue;
       if (sqlite3_vtab_in(info_, i, -1) != 0) in_.push_back(i);  // or SQLite would read once for each value
       (void)use(i);
     }
