@@ -58,6 +58,11 @@ test_expect_success 'servers have a directory for sockets, which outlives each o
 	done
 '
 
+test_expect_success 'no service opens the directory of the data to all users' '
+	grep -lx StateDirectory=ddb root/lib/systemd/system/ddb-*.service >with-state && test -s with-state &&
+	xargs grep -lx StateDirectoryMode=0750 <with-state >closed && test_cmp with-state closed
+'
+
 test_expect_success 'an oracle, a node and a gateway of these units serve, and say so' '
 	base=$(cluster_free_base) && printf "DDB_ORACLE=127.0.0.1:%s\n" $((base + 1)) >root/etc/ddb/client &&
 	echo "OPTIONS=\"--listen 127.0.0.1:$((base + 1)) --replicas 1\"" >root/etc/ddb/oracle && echo "OPTIONS=\"--listen 127.0.0.1:$((base + 21))\"" >root/etc/ddb/node-1 &&

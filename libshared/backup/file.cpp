@@ -12,6 +12,7 @@
 #include <filesystem>
 
 #include "wal/posix_fs.hpp"
+#include "wal/private_files.hpp"
 
 namespace ddb::backup {
 
@@ -31,8 +32,8 @@ std::unexpected<Error> write_error(const std::string& name, int number) {
   return error;
 }
 
-Result<File> open_to_write(const std::string& path, int flags) {
-  const int descriptor = ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | flags, 0600);
+Result<File> open_to_write(const std::string& path, int flags, mode_t mode = 0600) {
+  const int descriptor = ::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | flags, mode);
   if (descriptor >= 0) return File{descriptor, path};
   auto error = wal::file_error("create", path, errno);
   if (error.error().code != Code::store_full) error.error().code = Code::cannot_create;
@@ -52,6 +53,10 @@ Result<File> File::open(const std::string& path) {
 }
 
 Result<File> File::create(const std::string& path) { return open_to_write(path, O_TRUNC); }
+
+Result<File> File::create_in_backups(const std::string& path) {
+  return open_to_write(path, O_TRUNC, wal::private_file_mode(path));
+}
 
 Result<File> File::create_new(const std::string& path) { return open_to_write(path, O_EXCL); }
 

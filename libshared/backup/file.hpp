@@ -25,6 +25,8 @@ class File {
   static Result<File> open(const std::string& path);
   /// Empty, and for its owner alone: it will hold rows, and the verifiers of passwords. Also: cannot_create.
   static Result<File> create(const std::string& path);
+  /// As create(), but a group to which the operator has opened the directory has its rights.
+  static Result<File> create_in_backups(const std::string& path);
   /// As create(), but cannot_create if it exists.
   static Result<File> create_new(const std::string& path);
   /// Locked until it is closed, or the process dies. busy: another process has it.

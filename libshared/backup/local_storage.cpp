@@ -103,7 +103,7 @@ std::unique_ptr<WriterLock> LocalStorage::lock(Connection&, Kind writer) {
 }
 
 Result<std::unique_ptr<NewFile>> LocalStorage::create(const Part& part, Kind writer) {
-  auto file = File::create(fmt::format("{}/.{}.part", name(), name_of(writer)));
+  auto file = File::create_in_backups(fmt::format("{}/.{}.part", name(), name_of(writer)));
   if (!file) return std::unexpected(file.error());
   return std::make_unique<DraftFile>(*std::move(file), path_of(part));
 }

@@ -12,6 +12,7 @@
 
 #include "cli/text.hpp"
 #include "net/loop.hpp"
+#include "wal/private_files.hpp"
 
 namespace ddb::cli {
 
@@ -53,7 +54,7 @@ Log::~Log() {
 }
 
 Result<void> Log::open(std::string path) {
-  const int fd = ::open(path.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0644);
+  const int fd = wal::open_private(path, O_WRONLY | O_APPEND | O_CREAT);
   if (fd < 0) return fail(Code::cannot_create, fmt::format("cannot open the log {}: {}", path, std::strerror(errno)));
   const std::lock_guard lock{mutex_};
   const int old = std::exchange(fd_, fd);

@@ -12,6 +12,7 @@
 #include "lmdb/map_size.hpp"
 #include "lmdb/page_file.hpp"
 #include "wal/posix_fs.hpp"
+#include "wal/private_files.hpp"
 
 namespace ddb::lmdb {
 
@@ -73,8 +74,9 @@ Result<std::unique_ptr<Environment>> Environment::open(const std::string& direct
   mdb_env_set_maxdbs(out->env_, table_names.size());
   mdb_env_set_maxreaders(out->env_, readers_max);
   mdb_env_set_assert(out->env_, stop);
+  const mode_t mode = wal::private_file_mode(directory + "/data.mdb");
   // MDB_NOTLS: a snapshot is opened by the core and read by another thread. MDB_NORDAHEAD: see Pages::read_ahead().
-  if (const int rc = mdb_env_open(out->env_, directory.c_str(), MDB_NOTLS | MDB_NORDAHEAD, 0644); rc != 0) {
+  if (const int rc = mdb_env_open(out->env_, directory.c_str(), MDB_NOTLS | MDB_NORDAHEAD, mode); rc != 0) {
     auto error = lmdb_error("open", rc);
     error.error().message = directory + ": " + error.error().message;
     return error;

@@ -14,6 +14,7 @@
 #include "lmdb/page_cursor.hpp"
 #include "lmdb/residency.hpp"
 #include "wal/posix_fs.hpp"
+#include "wal/private_files.hpp"
 
 namespace ddb::lmdb {
 
@@ -69,7 +70,7 @@ Result<void> Pages::map(uint64_t map_bytes) {
   data_bytes_ = map_bytes;
   ::madvise(mapped, map_bytes, MADV_RANDOM);
 
-  sums_file_ = ::open(sums.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
+  sums_file_ = wal::open_private(sums, O_RDWR | O_CREAT);
   if (sums_file_ < 0) return wal::file_error("open", sums, errno);
   const off_t size = ::lseek(sums_file_, 0, SEEK_END);
   sums_bytes_ = std::max<size_t>(map_bytes / page_bytes_ * sizeof(uint32_t), 4096);

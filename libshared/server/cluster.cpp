@@ -6,6 +6,8 @@
 #include <filesystem>
 #include <thread>
 
+#include "wal/private_files.hpp"
+
 namespace ddb::server {
 
 namespace {
@@ -50,6 +52,7 @@ Result<void> Cluster::serve(const ClusterChoice& choice) {
     if (local) {
       local_ = *std::move(local);
       options_.oracles = local_->oracles();
+      if (const auto warning = wal::open_directory_warning(choice.directory)) choice.warning(*warning);
       if (is_new && ::isatty(STDERR_FILENO) != 0) choice.warning("made a new database in " + choice.directory);  // or was it a typing error?
       return {};
     }

@@ -10,6 +10,7 @@
 
 #include "net/log_pairs.hpp"
 #include "proto/version.hpp"
+#include "wal/private_files.hpp"
 
 namespace ddb::server {
 
@@ -21,6 +22,14 @@ bool is_start_or_stop(const proto::Event& event) {
   return event.line.starts_with("event=started") || event.line == "event=stopping" || event.line.starts_with("event=failed");
 }
 
+/// A full disk loses events, and nothing else.
+void append_events(const std::string& path, std::string_view lines) {
+  const int file = wal::open_private(path, O_WRONLY | O_APPEND | O_CREAT);
+  if (file < 0) return;
+  (void)!::write(file, lines.data(), lines.size());
+  ::close(file);
+}
+
 }  // namespace
 
 EventHistory::EventHistory(const std::string& directory, std::function<uint64_t()> clock)
@@ -29,7 +38,7 @@ EventHistory::EventHistory(const std::string& directory, std::function<uint64_t(
   in_file_ = read(path_);
   const auto last = std::ranges::find_if(events_.rbegin(), events_.rend(), is_start_or_stop);
   const bool killed = last != events_.rend() && last->line.starts_with("event=started");
-  writer_.start([path = path_] { std::ofstream{path, std::ios::app} << '\n'; });  // ends a line that was cut off
+  writer_.start([path = path_] { append_events(path, "\n"); });  // ends a line that was cut off
   add(killed, fmt::format("event=started version={}{}", proto::program_version, killed ? " killed=yes" : ""));
 }
 
@@ -63,7 +72,7 @@ void EventHistory::add(bool trouble, std::string line) {
     writer_.start([path = path_] { (void)std::rename(path.c_str(), (path + ".old").c_str()); });
   }
   writer_.start([path = path_, text = fmt::format("{} {} {}\n", now, trouble ? "warning" : "info", event.line)] {
-    std::ofstream{path, std::ios::app} << text;
+    append_events(path, text);
   });
   events_.push_back(std::move(event));
   ++in_file_;

@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include "wal/posix_fs.hpp"
+#include "wal/private_files.hpp"
 
 namespace ddb::server {
 
@@ -41,11 +42,9 @@ Result<void> make_directories(const fs::path& directory) {
     return fail(Code::cannot_create, "cannot create a database in " + directory.string() + ": it is a file, not a directory",
                 "to copy a SQLite file, run ddb-route import --data DIR FILE");
   if (auto free = check_free(directory); !free) return free;
-  for (const char* name : {"oracle-1", "node-1"}) {
-    std::error_code error;
-    fs::create_directories(directory / name, error);
-    if (error) return fail(Code::cannot_create, "cannot create " + (directory / name).string() + ": " + error.message());
-  }
+  for (const fs::path& path : {directory, directory / "oracle-1", directory / "node-1"})
+    if (const auto error = wal::make_private_directory(path))
+      return fail(Code::cannot_create, "cannot create " + path.string() + ": " + error.message());
   return {};
 }
 
@@ -58,10 +57,8 @@ Result<void> check_cluster(const fs::path& directory) {
     if (file >> oracles >> nodes && oracles == 1 && nodes == 1) return {};
     return fail(Code::refused, directory.string() + " holds a cluster of several processes", "start it with ddb-up, and leave out --data");
   }
-  std::ofstream file{path};
-  file << one_of_each << '\n';
-  file.close();
-  if (!file) return fail(Code::cannot_create, "cannot write " + path.string());
+  const auto file = wal::posix_files().create(path);
+  if (!file || !(*file)->write(0, std::string{one_of_each} + '\n')) return fail(Code::cannot_create, "cannot write " + path.string());
   return {};
 }
 

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/cause.hpp"
+#include "wal/private_files.hpp"
 
 namespace ddb::server {
 
@@ -106,6 +107,7 @@ Result<std::unique_ptr<NodeStores>> NodeStores::open(net::Loop& loop, const Node
   for (size_t place = 0; place < options.directories.size(); ++place) {
     auto one = options_of_store(options, place);
     if (!one) return std::unexpected(one.error());
+    if (const auto warning = wal::open_directory_warning(one->directory)) events.warning(*warning);
     each.push_back(*std::move(one));
   }
   if (each.size() > 1) allow_more_files();

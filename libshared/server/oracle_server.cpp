@@ -12,6 +12,7 @@
 #include "server/known_level.hpp"
 #include "server/member_replacement.hpp"
 #include "server/oracle_host.hpp"
+#include "wal/private_files.hpp"
 
 namespace ddb::server {
 
@@ -56,6 +57,7 @@ OracleServer::~OracleServer() = default;
 Result<std::unique_ptr<OracleServer>> OracleServer::open(net::Loop& loop, const OracleServerOptions& options, Events events) {
   auto peers = parse_peers(options.peers);
   if (!peers) return std::unexpected(peers.error());
+  if (const auto warning = wal::open_directory_warning(options.directory); warning && !options.alone) events.warning(*warning);
   if (auto parsed = parse_list(options.join); !parsed) return std::unexpected(parsed.error());
   if (!peers->empty() && !options.join.empty()) return fail(Code::usage, "--peers founds an oracle, --join waits to be added to one: give either");
   const std::vector<net::Address> contacts = *parse_list(options.join.empty() ? options.peers : options.join);

@@ -10,6 +10,7 @@
 
 #include "replica/snapshot_format.hpp"
 #include "wal/posix_fs.hpp"
+#include "wal/private_files.hpp"
 
 namespace ddb::server {
 
@@ -17,7 +18,7 @@ namespace {
 
 class File {
  public:
-  File(const std::string& path, int flags) : path_{path}, fd_{::open(path.c_str(), flags | O_CLOEXEC, 0644)} {}
+  File(const std::string& path, int flags) : path_{path}, fd_{wal::open_private(path, flags)} {}
   ~File() {
     if (fd_ >= 0) ::close(fd_);
   }
@@ -120,7 +121,7 @@ Result<void> sync(const std::string& path, const std::string& directory) {
 
 SnapshotFiles::SnapshotFiles(net::Loop& loop, lmdb::Engine& store, DiskFetcher& fetcher, const std::string& directory, Unseal unseal, Events events)
     : loop_{loop}, store_{store}, fetcher_{fetcher}, directory_{directory + "/snapshots"}, unseal_{unseal}, events_{std::move(events)} {
-  std::filesystem::create_directories(directory_);
+  if (const auto error = wal::make_private_directory(directory_)) throw std::filesystem::filesystem_error{"cannot create", directory_, error};
 }
 
 SnapshotFiles::~SnapshotFiles() {

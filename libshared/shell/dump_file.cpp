@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sqlite3.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -70,7 +71,7 @@ DumpFile::DumpFile(std::unique_ptr<Impl> impl) : impl_{std::move(impl)} {}
 DumpFile::~DumpFile() = default;
 
 /// A journal or a log that is there belongs to the file that would be replaced, and would be played back on the new one.
-Result<std::unique_ptr<DumpFile>> DumpFile::create(const std::string& path, Replaces replaces) {
+Result<std::unique_ptr<DumpFile>> DumpFile::create(const std::string& path, Replaces replaces, const std::string& model) {
   for (const char* suffix : {"-journal", "-wal"}) {
     if (::access((path + suffix).c_str(), F_OK) == 0)
       return fail(Code::cannot_create, fmt::format("{} is in use: {}{} is there", path, path, suffix), "close it in SQLite, or name another file");
@@ -82,7 +83,9 @@ Result<std::unique_ptr<DumpFile>> DumpFile::create(const std::string& path, Repl
   auto impl = std::make_unique<Impl>();
   impl->path = path;
   impl->beside = fmt::format("{}.{}.new", path, ::getpid());
-  const int fd = ::open(impl->beside.c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
+  struct stat modelled{};
+  const mode_t mode = ::stat((model.empty() ? path : model).c_str(), &modelled) == 0 ? 0600 | (modelled.st_mode & 0066) : 0666;
+  const int fd = ::open(impl->beside.c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, mode);
   if (fd < 0) {
     impl->committed = true;  // whatever is there is not ours
     return system_error(Code::cannot_create, "create", impl->beside);

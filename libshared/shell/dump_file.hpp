@@ -15,7 +15,8 @@ enum class Replaces : uint8_t { databases, files };
 class DumpFile final : public DumpSink {
  public:
   /// Errors: cannot_create (the directory; what is at `path` may not go; or a file of SQLite's beside it says that it is in use).
-  static Result<std::unique_ptr<DumpFile>> create(const std::string& path, Replaces replaces);
+  /// Other users get no more permissions than on the file `model`, if that exists. By default it is the file that is replaced.
+  static Result<std::unique_ptr<DumpFile>> create(const std::string& path, Replaces replaces, const std::string& model = {});
   /// What was not committed goes.
   ~DumpFile() override;
 

@@ -20,6 +20,7 @@
 
 #include "net/address.hpp"
 #include "net/loop.hpp"
+#include "wal/private_files.hpp"
 
 namespace ddb::sqlite {
 
@@ -54,7 +55,9 @@ Result<pid_t> start(const std::string& directory) {
   posix_spawn_file_actions_init(&files);
   posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
   posix_spawn_file_actions_addopen(&files, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
-  posix_spawn_file_actions_addopen(&files, STDERR_FILENO, (directory + "/log").c_str(), O_WRONLY | O_CREAT | O_APPEND, 0666);
+  const std::string log = directory + "/log";
+  posix_spawn_file_actions_addopen(&files, STDERR_FILENO, log.c_str(), O_WRONLY | O_CREAT | O_APPEND,
+                                   wal::private_file_mode(log));
 #ifdef __GLIBC__
   posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1);
 #endif
@@ -93,9 +96,7 @@ std::string installed(std::string_view to) {
   return {};
 }
 
-int open_programs(const std::string& directory) {
-  return ::open((directory + "/programs").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666);
-}
+int open_programs(const std::string& directory) { return wal::open_private(directory + "/programs", O_RDWR | O_CREAT); }
 
 Result<std::string> serve_directory(const std::string& directory) {
   static std::mutex mutex;

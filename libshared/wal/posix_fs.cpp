@@ -15,6 +15,8 @@
 #include <cstring>
 #include <memory>
 
+#include "wal/private_files.hpp"
+
 namespace ddb::wal {
 
 namespace {
@@ -86,7 +88,7 @@ class PosixLock final : public env::DirectoryLock {
 };
 
 Result<std::unique_ptr<env::File>> open_file(const std::string& path, int flags) {
-  int fd = ::open(path.c_str(), flags | O_RDWR | O_CLOEXEC, 0644);
+  int fd = open_private(path, flags | O_RDWR);
   // Whoever may only read does no more: a copy that is mounted so, or another user's.
   if (fd < 0 && flags == 0 && (errno == EROFS || errno == EACCES)) fd = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (fd < 0) return file_error("open", path, errno);
@@ -148,7 +150,7 @@ class PosixFileSystem final : public env::FileSystem {
   }
 
   Result<void> make_directory(const std::string& path) override {
-    if (::mkdir(path.c_str(), 0755) != 0 && errno != EEXIST) return file_error("make", path, errno);
+    if (::mkdir(path.c_str(), private_directory_mode(path)) != 0 && errno != EEXIST) return file_error("make", path, errno);
     return {};
   }
 
@@ -165,7 +167,7 @@ class PosixFileSystem final : public env::FileSystem {
 
   Result<std::unique_ptr<env::DirectoryLock>> lock(const std::string& directory) override {
     const std::string path = directory + "/lock";
-    const int fd = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
+    const int fd = open_private(path, O_RDWR | O_CREAT);
     if (fd < 0) return file_error("open", path, errno);
     auto lock = std::make_unique<PosixLock>(fd);
     if (::flock(fd, LOCK_EX | LOCK_NB) != 0) {
@@ -180,7 +182,7 @@ class PosixFileSystem final : public env::FileSystem {
   }
 
   Result<void> reserve(const std::string& path, uint64_t bytes) override {
-    const Descriptor fd{::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644)};
+    const Descriptor fd{open_private(path, O_RDWR | O_CREAT)};
     if (fd.get() < 0) return file_error("open", path, errno);
     if (const int error = ::posix_fallocate(fd.get(), 0, static_cast<off_t>(bytes)); error != 0)
       return file_error("reserve space in", path, error);

@@ -7,6 +7,7 @@
 
 #include "cli/daemon.hpp"
 #include "cli/exit_code.hpp"
+#include "wal/private_files.hpp"
 
 namespace ddb::route {
 
@@ -19,6 +20,7 @@ server::Events OwnNode::events() {
 }
 
 Result<void> OwnNode::start() {
+  if (const auto warning = wal::open_directory_warning(options_.directory)) events().warning(*warning);
   for (;;) {
     auto opened = server::NodeServer::open(loop_, options_, events());
     if (opened) {

@@ -19,6 +19,7 @@
 #include "sql/row/program_collations.hpp"
 #include "sql/statistics/table_statistics.hpp"
 #include "sqlite/enrolment.hpp"
+#include "wal/private_files.hpp"
 
 namespace ddb::sqlite {
 
@@ -247,10 +248,10 @@ Result<Stub> stub_for(const cli::Context& context, const AdoptArguments& argumen
   Stub stub;
   stub.database = arguments.database.empty() ? fs::path{file}.stem().string() : arguments.database;
   if (!arguments.directory.empty()) {
-    std::error_code none;
-    fs::create_directories(arguments.directory, none);
-    stub.data = fs::canonical(arguments.directory, none).string();
-    if (none) return fail(Code::cannot_create, "cannot create " + arguments.directory + ": " + none.message());
+    std::error_code error = wal::make_private_directory(arguments.directory);
+    if (!error) stub.data = fs::canonical(arguments.directory, error).string();
+    if (error) return fail(Code::cannot_create, "cannot create " + arguments.directory + ": " + error.message());
+    if (const auto warning = wal::open_directory_warning(arguments.directory)) context.note(*warning);
     return stub;
   }
   const auto oracles = context.oracles();

@@ -137,7 +137,7 @@ class Return {
     if (!session) return std::unexpected(session.error());
     const auto now = gateway.kv().now();
     if (!now) return std::unexpected(now.error());
-    const auto file = shell::DumpFile::create(returned_of(file_), shell::Replaces::files);
+    const auto file = shell::DumpFile::create(returned_of(file_), shell::Replaces::files, file_);
     if (!file) return std::unexpected(file.error());
     const shell::DumpOptions options{.tables = {},
                                      .as_of = {},
