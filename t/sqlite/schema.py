@@ -36,6 +36,23 @@ class Schema(unittest.TestCase):
         for sql in script.replace("\n              ", " ").splitlines():
             self.assertEqual(outcome(self.db, sql), outcome(self.memory, sql), sql)
 
+    def test_views_follow_the_columns_of_their_table(self):
+        other = connect()
+        self.addCleanup(other.close)
+        self.same(
+            """CREATE TABLE loan (id INTEGER PRIMARY KEY, shelf TEXT, due INT, late INT)
+            INSERT INTO loan VALUES (1, 'x', 1, 0), (2, 'y', 0, 1)
+            CREATE VIEW loans AS SELECT * FROM loan
+            CREATE TEMP VIEW own_loans AS SELECT * FROM loan"""
+        )
+        queries = ["SELECT * FROM loans", "SELECT id FROM loans WHERE due", "SELECT id FROM own_loans WHERE due"]
+        for changes in ([], ["DROP shelf", "ADD note TEXT"], ["ADD fine REAL"], ["DROP note"]):
+            self.same("\n".join(f"ALTER TABLE loan {change}" for change in changes))
+            self.same("\n".join(queries))
+            for sql in queries[:2]:
+                self.assertEqual(outcome(other, sql), outcome(self.memory, sql), sql)
+        self.same("DROP VIEW loans\nDROP TABLE loan")
+
     def test_a_temporary_trigger_on_a_stored_table(self):
         self.same(
             """CREATE TABLE node (id INTEGER PRIMARY KEY, path TEXT UNIQUE)

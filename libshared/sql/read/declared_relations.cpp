@@ -34,6 +34,19 @@ const Table* table_behind(std::string_view name, const Schema& schema) {
   return nullptr;
 }
 
+/// SQLite derives the names, affinities and collations of a view's columns at its first use, and from then on matches them with the
+/// query by position. It never learns that a read table has changed. It forgets them, for all views of a database, when it compiles a
+/// DROP VIEW there, so that statement need not run.
+Result<void> forget_view_columns(sqlite3* db, const std::string& database) {
+  const auto any_view = Query::prepare(db, "SELECT name FROM " + database + ".sqlite_schema WHERE type = 'view'");
+  if (!any_view) return std::unexpected(any_view.error());
+  const auto found = any_view->next();
+  if (!found) return std::unexpected(found.error());
+  if (!*found) return {};
+  const auto drop = Query::prepare(db, "DROP VIEW " + database + "." + quote_name(any_view->text(0)));
+  return drop ? Result<void>{} : std::unexpected(drop.error());
+}
+
 }  // namespace
 
 DeclaredRelations::DeclaredRelations(ReadContext& context)
@@ -114,6 +127,9 @@ Result<void> DeclaredRelations::follow_schema(bool has_temporary) {
     for (const auto& [name, text] : views_) names.push_back(name);
     remove_tables(*context_.schema);
     if (auto removed = remove_views(); !removed) return removed;
+    auto forgotten = views_.empty() ? Result<void>{} : forget_view_columns(context_.db, "main");
+    if (forgotten && has_temporary) forgotten = forget_view_columns(context_.db, "temp");
+    if (!forgotten) return forgotten;
     if (std::exchange(wants_all_views_, false) || has_temporary || provide_) want_all_views();
     for (const std::string& name : names) declare(name);
     for (const auto& [name, text] : views_) declare_named(text);

@@ -1,0 +1,221 @@
+// After each kind of change of the schema, sessions that had used every relation answer as new ones do.
+// sql/execute/README.md lists what they keep.
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+
+#include <span>
+#include <string>
+
+#include "pg/routine/library.hpp"
+#include "sql/parse/statement.hpp"
+#include "unit/pg/talk.hpp"
+
+using namespace ddb;
+using namespace ddb::pg;
+
+namespace {
+
+using Lines = std::span<const std::string_view>;
+
+/// A schema, what its clients do, and its changes one after the other.
+struct SchemaHistory {
+  Lines definitions;
+  std::string_view on_connect;
+  Lines probes;  // in words that both dialects take; a change of rows is rolled back
+  Lines changes;
+};
+
+/// Collects names, declared types, and values with their storage classes.
+struct Transcript final : sql::RowSink {
+  Result<void> columns(std::span<const sql::ColumnInfo> all) override {
+    for (const sql::ColumnInfo& one : all) text += fmt::format("{} {}, ", one.name, one.declared_type);
+    return {};
+  }
+  Result<void> row(std::span<const sql::ValueView> values) override {
+    for (const sql::ValueView& value : values)
+      if (const auto* const whole = std::get_if<int64_t>(&value)) text += fmt::format("{}|", *whole);
+      else if (const auto* const real = std::get_if<double>(&value)) text += fmt::format("{:#}|", *real);
+      else if (const auto* const string = std::get_if<std::string_view>(&value)) text += fmt::format("'{}'|", *string);
+      else text += "NULL|";
+    return {};
+  }
+  std::string text;
+};
+
+enum class Dialect : uint8_t { postgresql, sqlite };
+
+/// One connection of each kind. Queries run outside of transactions, because a rollback makes a session forget some of what it keeps.
+class OpenClients {
+ public:
+  OpenClients(Talk& first, std::string_view on_connect) : simple_{first}, extended_{first}, native_{first.memory.session()} {
+    REQUIRE(does(simple_, on_connect));
+    REQUIRE(does(extended_, on_connect));
+    REQUIRE(native_->execute(on_connect));
+  }
+
+  void define(std::string_view script, Dialect dialect) {
+    if (dialect == Dialect::postgresql) {
+      REQUIRE(does(simple_, script));
+      return;
+    }
+    sql::StatementSplitter splitter;
+    splitter.feed(std::string{script} + ";");
+    for (std::string_view statement; splitter.next(statement);) {
+      const auto done = native_->execute(statement);
+      REQUIRE((done ? "" : done.error().error.message) == "");
+    }
+  }
+
+  std::string ask_simply(std::string_view probe) {
+    return simple_.sql(probe.starts_with("SELECT") ? std::string{probe} : fmt::format("BEGIN; {}; ROLLBACK", probe)) +
+           end(simple_);
+  }
+
+  std::string ask_natively(std::string_view probe) {
+    Transcript answer;
+    if (!probe.starts_with("SELECT")) REQUIRE(native_->execute("BEGIN"));
+    const auto done = native_->execute(probe, {}, answer);
+    if (native_->in_transaction()) REQUIRE(native_->execute("ROLLBACK"));
+    return done ? answer.text : done.error().error.message;
+  }
+
+  /// As a driver does, it prepares a statement once, and again only if the server says that its results have changed.
+  std::string ask_prepared(std::string_view probe) {
+    std::string said = run_prepared(probe);
+    if (!said.contains("E 0A000 cached plan") && !said.starts_with("E 26000")) return said;
+    extended_.ask(close('S', probe) + sync_point());
+    said = extended_.ask(parse(probe, probe) + describe('S', probe) + sync_point());
+    return said.starts_with("E ") ? said.substr(0, said.find('\n')) : run_prepared(probe);
+  }
+
+  /// The next prepared statement runs in a transaction that is older than the schema.
+  void begin_early() { REQUIRE(does(extended_, "BEGIN ISOLATION LEVEL READ COMMITTED; SELECT 1")); }
+
+ private:
+  static std::string end(Talk& talk) { return talk.sql("").contains("Z I") ? "" : talk.sql("ROLLBACK"); }
+
+  std::string run_prepared(std::string_view probe) {
+    if (!probe.starts_with("SELECT")) REQUIRE(does(extended_, "BEGIN"));
+    const std::string said = extended_.ask(bound("", probe) + describe('P', "") + execute("") + sync_point());
+    end(extended_);
+    return said.substr(0, said.rfind("\nZ "));
+  }
+
+  Talk simple_;
+  Talk extended_;
+  const std::unique_ptr<sql::Session> native_;
+};
+
+/// `by_themselves`: the open sessions make the changes, and not another client.
+void compare_with_new_clients(const SchemaHistory& history, Dialect dialect, bool by_themselves) {
+  share_functions();
+  Talk first;
+  OpenClients other{first, "SELECT 1"};
+  for (const std::string_view definition : history.definitions) other.define(definition, dialect);
+  OpenClients open{first, history.on_connect};
+  for (const std::string_view probe : history.probes) {
+    CAPTURE(probe);
+    REQUIRE_FALSE(open.ask_simply(probe).contains("\nE "));
+    REQUIRE(open.ask_prepared(probe).contains("\nC "));
+    open.ask_natively(probe);
+  }
+  for (const std::string_view change : history.changes) {
+    CAPTURE(change);
+    if (dialect == Dialect::postgresql) open.begin_early();  // DROP COLUMN in the other dialect would wait for it
+    (by_themselves ? open : other).define(change, dialect);
+    OpenClients fresh{first, history.on_connect};
+    for (const std::string_view probe : history.probes) {
+      CAPTURE(probe);
+      CHECK(open.ask_prepared(probe) == fresh.ask_prepared(probe));
+      CHECK(open.ask_simply(probe) == fresh.ask_simply(probe));
+      CHECK(open.ask_natively(probe) == fresh.ask_natively(probe));
+    }
+  }
+}
+
+}  // namespace
+
+TEST_CASE("open sessions follow changes of the schema in SQLite's dialect") {
+  constexpr std::string_view definitions[]{
+      "CREATE TABLE loan (id INTEGER PRIMARY KEY, shelf TEXT, due INT, late INT, title TEXT)",
+      "INSERT INTO loan VALUES (1, 'x', 1, 0, 'Emma'), (2, 'y', 0, 1, 'emma')",
+      "CREATE TABLE seen (what)",
+      "CREATE VIEW every AS SELECT * FROM loan",
+      "CREATE VIEW above AS SELECT * FROM every",
+      "CREATE VIEW named AS SELECT id, due, title FROM loan",
+      "CREATE TRIGGER notes AFTER INSERT ON seen BEGIN DELETE FROM loan WHERE id IN (SELECT id FROM above WHERE due = 1); END"};
+  constexpr std::string_view probes[]{"SELECT due + 1 FROM loan",
+                                      "SELECT * FROM loan",
+                                      "SELECT * FROM every",
+                                      "SELECT id, due FROM above",
+                                      "SELECT * FROM own",
+                                      "SELECT id, due FROM own",
+                                      "SELECT * FROM named",
+                                      "SELECT id FROM named WHERE title = 'EMMA' OR due = '1'",
+                                      "SELECT * FROM loan WHERE id = 1",
+                                      "INSERT INTO seen VALUES (1) RETURNING *",
+                                      "DELETE FROM loan WHERE id IN (SELECT id FROM every WHERE due = 1) RETURNING *"};
+  constexpr std::string_view changes[]{
+      "ALTER TABLE loan DROP shelf; ALTER TABLE loan ADD note TEXT",
+      "ALTER TABLE loan ADD fine REAL DEFAULT 0.5",
+      "ALTER TABLE loan DROP note",
+      "ALTER TABLE loan RENAME late TO overdue",
+      "DROP VIEW every; CREATE VIEW every AS SELECT title, overdue AS due, id FROM loan",
+      "DROP TABLE loan; CREATE TABLE loan (title TEXT COLLATE NOCASE, overdue INT, due REAL, id INTEGER PRIMARY KEY); "
+      "INSERT INTO loan VALUES ('Emma', 1, 1.5, 1), ('Kim', 0, 1, 2)",
+      "DROP VIEW every; CREATE TABLE every (due TEXT, id INT); INSERT INTO every VALUES ('1', 2)"};
+  const SchemaHistory history{definitions, "CREATE TEMP VIEW own AS SELECT id, due, title FROM loan", probes, changes};
+  for (const bool by_themselves : {false, true}) compare_with_new_clients(history, Dialect::sqlite, by_themselves);
+}
+
+TEST_CASE("open sessions follow changes of the schema in PostgreSQL's dialect") {
+  constexpr std::string_view definitions[]{
+      "CREATE TYPE state AS ENUM ('new', 'done'); CREATE DOMAIN small AS int; CREATE TYPE span AS (low int, high int)",
+      "CREATE TABLE visit (site int, room text, cost int, guests int, state state, size small, span span) PARTITION BY LIST "
+      "(site)",
+      "CREATE TABLE north PARTITION OF visit FOR VALUES IN (1); CREATE TABLE south (LIKE visit)",
+      "INSERT INTO north VALUES (1, 'a', 7, 2, 'new', 1, '(1,2)'); INSERT INTO south VALUES (2, 'b', 9, 3, 'done', 2, '(3,4)')",
+      "CREATE TABLE rate (id int PRIMARY KEY, n int); INSERT INTO rate VALUES (1, 7)",
+      "CREATE FUNCTION twice(int) RETURNS int LANGUAGE sql AS 'SELECT 2 * $1'",
+      "CREATE FUNCTION half() RETURNS text LANGUAGE plpgsql AS $$ DECLARE r record; BEGIN SELECT * INTO r FROM north; "
+      "RETURN r.cost / 2 || ' ' || r::text; END $$",
+      "CREATE FUNCTION mark() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN new.cost = new.cost / 2; RETURN new; END $$",
+      "CREATE TRIGGER mark BEFORE UPDATE ON visit FOR EACH ROW EXECUTE FUNCTION mark()",
+      "CREATE VIEW sites AS SELECT site FROM visit"};
+  constexpr std::string_view probes[]{
+      "SELECT n / 2 FROM rate",
+      "SELECT * FROM visit ORDER BY site",
+      "SELECT * FROM north",
+      "SELECT * FROM south",
+      "SELECT cost, cost / 2 FROM north",
+      "SELECT cost FROM south",
+      "SELECT * FROM sites ORDER BY 1",
+      "SELECT *, n / 2 FROM own",
+      "SELECT twice(site), half() FROM north",
+      "SELECT site FROM visit WHERE state > 'new'",
+      "UPDATE north SET size = 50 RETURNING *",
+      "INSERT INTO south (site, cost) VALUES (2, 1.5) RETURNING *",
+      "SELECT attname, atttypid FROM pg_attribute WHERE attrelid = 'north'::regclass ORDER BY attnum",
+      "SELECT name, type FROM pragma_table_info('north')"};
+  constexpr std::string_view changes[]{
+      "ALTER TABLE rate ALTER n TYPE numeric USING n + 0.5",
+      "ALTER TABLE visit ATTACH PARTITION south FOR VALUES IN (2)",
+      "ALTER TABLE visit DROP room; ALTER TABLE visit ADD agent text DEFAULT 'x'",
+      "ALTER TABLE visit ADD stars int",
+      "ALTER TABLE visit DROP stars",
+      "ALTER TABLE visit RENAME cost TO was; ALTER TABLE visit RENAME guests TO cost",
+      "ALTER TABLE visit ALTER cost TYPE numeric USING cost + 0.5",
+      "CREATE OR REPLACE VIEW sites AS SELECT site + 10 AS site, agent FROM visit",
+      "CREATE OR REPLACE FUNCTION twice(int) RETURNS int LANGUAGE sql AS 'SELECT 20 * $1'",
+      "DROP FUNCTION twice; CREATE FUNCTION twice(int) RETURNS text LANGUAGE sql AS 'SELECT $1 || ''x'''",
+      "CREATE OR REPLACE FUNCTION mark() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN new.agent = 'y'; RETURN new; END $$",
+      "ALTER TYPE state ADD VALUE 'open' BEFORE 'done'",
+      "ALTER TYPE state RENAME VALUE 'done' TO 'closed'",
+      "ALTER DOMAIN small ADD CHECK (VALUE < 10)",
+      "ALTER TYPE span RENAME ATTRIBUTE low TO least",
+      "ALTER TABLE visit DETACH PARTITION south",
+      "ALTER TABLE visit DROP state; DROP TYPE state CASCADE; CREATE TYPE state AS ENUM ('done', 'new', 'old'); "
+      "ALTER TABLE visit ADD state state DEFAULT 'old'"};
+  const SchemaHistory history{definitions, "CREATE TEMP VIEW own AS SELECT id, n FROM rate", probes, changes};
+  for (const bool by_themselves : {false, true}) compare_with_new_clients(history, Dialect::postgresql, by_themselves);
+}
