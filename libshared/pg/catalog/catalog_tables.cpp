@@ -18,6 +18,7 @@
 #include "pg/type/extensions.hpp"
 #include "sql/access/grants.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/schema_text/firing_triggers.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -94,7 +95,7 @@ void pg_class(Rows& out, const Schema& schema) {
     out.set("reltype, relam, relhasindex, relchecks",
             {type_of_composite(table.name), heap, !indexes.empty(), checked.count(&table)});
     out.set("relhastriggers, relrowsecurity, relforcerowsecurity",
-            {keyed.contains(&table) || !schema.triggers_of(table.name).empty(), enabled, forced});
+            {keyed.contains(&table) || sql::has_firing_triggers(schema, table.name), enabled, forced});
     if (const auto partition = Partition::find(schema, table.name))
       out.set("relispartition, relpartbound", {true, shown_bound(*partition)});
     if (PartitionKey::of(table)) out.set("relam, relkind, relhassubclass", {0, "p", !partitions_of(schema, table.name).empty()});

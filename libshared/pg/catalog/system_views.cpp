@@ -14,6 +14,7 @@
 #include "pg/type/extensions.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/row/query.hpp"
+#include "sql/schema_text/firing_triggers.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/row_security.hpp"
 
@@ -31,7 +32,7 @@ void pg_tables(Rows& out, const Schema& schema) {
   for (const auto& [id, table] : schema.tables)
     if (!sql::Sequence::of(table) && find_query(schema, table.name) == nullptr)
       out.add({table.identity.place(), owner_of(out.environment, schema, id), null, !indexes_of(table).empty(), false,
-               !schema.triggers_of(table.name).empty(), sql::RowSecurity::of(schema, table.name).enabled});
+               sql::has_firing_triggers(schema, table.name), sql::RowSecurity::of(schema, table.name).enabled});
 }
 
 void pg_views(Rows& out, const Schema& schema) {

@@ -10,6 +10,7 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/access/rights.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/firing_triggers.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
@@ -108,9 +109,8 @@ void Definer::with_all_rows(const std::function<void()>& steps) {
 void Definer::move_rows(const std::string& sql, bool checks_keys) {
   connection_->note_effect();
   const std::string changed = sql::parse_statement(sql).head.dml.table;
-  const auto fires = [&](const auto& entry) { return sql::same_name(entry.second.table, changed); };
   const DisableTriggers before = switches_.told();
-  const bool has_triggers = std::ranges::any_of(schemas_.without_partition_tables()->triggers, fires);
+  const bool has_triggers = sql::has_firing_triggers(*schemas_.without_partition_tables(), changed);
   must(switches_.tell_session({.of_keys = !checks_keys, .of_triggers = has_triggers || before.of_triggers}));
   const auto stored = schema();
   const sql::Table* const table = stored->find_table(sql::parse_statement(sql).head.dml.table);

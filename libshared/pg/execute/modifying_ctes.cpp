@@ -5,6 +5,7 @@
 #include "pg/query/tree/build.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/schema_text/firing_triggers.hpp"
 
 namespace ddb::pg {
 
@@ -23,8 +24,8 @@ class ChangedRelation {
   bool has_versions() const { return !is_temporary() && (table_ == nullptr || !table_->text); }
   /// Whether the queries of the part that changes it read the snapshot.
   bool lets_part_read_snapshot() const {
-    const auto is_program = [](const sql::Trigger* trigger) { return trigger_command(*trigger).has_value(); };
-    return is_none_ || (table_ != nullptr && !table_->text && std::ranges::all_of(schema_.triggers_of(table_->name), is_program));
+    const auto is_program = [](const sql::Trigger& trigger) { return trigger_command(trigger).has_value(); };
+    return is_none_ || (table_ != nullptr && sql::allows_snapshot(schema_, *table_, {}, is_program));
   }
 
  private:

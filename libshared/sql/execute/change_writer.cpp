@@ -40,8 +40,11 @@ SqlResult<Outcome> ChangeWriter::change_temporary(const BoundPlan& bound) { retu
 
 SqlResult<int64_t> ChangeWriter::on_stage(const BoundPlan& bound, OwnedRows& returned) {
   if (!bound.plan->source) return stage_.run(bound, returned);
-  auto into = preparer_.plan(bound.plan->row_text);
+  // SE13: such a text has its policies already, and their check in RETURNING, which needs no privilege and is not for the client.
+  const bool is_secured = !bound.plan->secured.empty();
+  auto into = is_secured ? work_.internal_plans().of(bound.plan->row_text, true) : preparer_.plan(bound.plan->row_text);
   if (!into) return std::unexpected(into.error());
+  if (is_secured) (*into)->columns = bound.plan->columns;
   const auto remainder = BatchRunner{*this, bound, env::LockMode::none}.run();
   if (!remainder) return std::unexpected(remainder.error());
   const Query& source = *remainder ? (*remainder)->plan->main : bound.plan->source;

@@ -22,6 +22,7 @@
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/parse/upsert.hpp"
 #include "sql/read/long_conditions.hpp"
+#include "sql/schema_text/firing_triggers.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/typed_table.hpp"
 #include "sql/schema_text/view_path.hpp"
@@ -79,6 +80,13 @@ bool reads_before_it_writes(const ParsedStatement& s, const Table& table) {
            const Column* const column = table.find_column(name);
            return column != nullptr && std::ranges::count(table.key_columns(), column->id, &KeyColumn::column) == 0;
          });
+}
+
+RowEvents events_of(const Head& head, const Table& table) {
+  const bool may_replace = head.dml.on_conflict == OnConflict::replace || descriptor_of(table).has_conflict_clause;
+  return {.inserts = head.kind == StatementKind::insert,
+          .updates = head.kind == StatementKind::update || !head.dml.upsert.empty(),
+          .deletes = head.kind == StatementKind::erase || may_replace};
 }
 
 bool is_marked_call(const ParsedStatement& s, const SyntaxNode& node) {
@@ -429,17 +437,18 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   plan.table = table.id;
   plan.claims = head.kind != StatementKind::erase && needs_claims(head.dml, table);
   plan.only_ignores = head.dml.upsert.empty() ? head.dml.on_conflict == OnConflict::ignore : set_lists(s, head.dml).empty();
-  if (schema_->triggers_of(table.name).empty()) plan.proposed = columns_set_as_proposed(s, head.dml, table);
+  const bool has_triggers = has_firing_triggers(*schema_, table.name);
+  if (!has_triggers) plan.proposed = columns_set_as_proposed(s, head.dml, table);
   if (const Assigned names = head.dml.upsert.empty() ? nullptr : assigned_by(s))
     for (size_t i = 0; i < table.columns.size(); ++i)
       if (std::ranges::any_of(*names, [&](const std::string& name) { return same_name(name, table.columns[i].name); }))
         plan.maybe_proposed.push_back(i);
   plan.empties = head.kind == StatementKind::erase && head.dml.where.empty() && head.dml.order_limit.empty();
   plan.one_row = head.dml.rows.size() == 1;
-  const auto is_program = [&](const Trigger* trigger) { return programs_.runs(*trigger); };
-  plan.has_snapshot = options_.statement_snapshots && !table.text && std::ranges::all_of(schema_->triggers_of(table.name), is_program);
+  const auto is_program = [&](const Trigger& trigger) { return programs_.runs(trigger); };
+  plan.has_snapshot = options_.statement_snapshots && allows_snapshot(*schema_, table, events_of(head, table), is_program);
   plan.reads_own_table = plan.has_snapshot && may_see_own_rows(s, head, {table, *schema_, &temporary_});
-  plan.can_lift = schema_->triggers_of(table.name).empty() && head.dml.on_conflict != OnConflict::fail && !descriptor_of(table).fails_on_conflict;
+  plan.can_lift = !has_triggers && head.dml.on_conflict != OnConflict::fail && !descriptor_of(table).fails_on_conflict;
   if (auto ready = stages_.prepare(table.name, plan.claims); !ready) return refuse(ready.error());
   Edits edits{s.text};
   number_parameters(s, edits);
@@ -472,7 +481,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   }
   if (auto noted = note_programs(s, RowChange::Target::table, &table, plan); !noted) return std::unexpected(noted.error());
   if (plan.rows || is_one_row_) return keep(said, std::move(plan));
-  plan.reuses_snapshot = !plan.calls && schema_->triggers_of(table.name).empty() && reads_before_it_writes(s, table);
+  plan.reuses_snapshot = !plan.calls && !has_triggers && reads_before_it_writes(s, table);
   take_rows_apart(s, head, table, plan);
   plan.plain_insert = PlainInsert::of(s, table, *schema_);
   if (!plan.reads_temporary) plan.by_key = ByKey::of(ByKeyForm::of_change(s, *schema_, {db_, stages_, edits}));
@@ -486,7 +495,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
 
 void Planner::take_rows_apart(const ParsedStatement& s, const Head& head, const Table& table, Plan& plan) const {
   const size_t programs = plan.triggers ? plan.triggers->all.size() : 0;  // they run after all rows (RT3)
-  if (schema_->triggers_of(table.name).size() > programs) return;
+  if (firing_triggers(*schema_, table.name).size() > programs) return;
   Edits edits{s.text};
   number_parameters(s, edits);
   fit_read_tables(s, edits);

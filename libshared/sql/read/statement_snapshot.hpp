@@ -8,8 +8,8 @@
 //        that an earlier one has changed, because it has read the old version. At read committed the parts share one timestamp too; only
 //        a row that another transaction has changed meanwhile moves it (K6).
 //
-// The bodies of triggers in SQLite's dialect must see the present, and run within the same step as the change's own queries. So a change of a view,
-// or of a table with such triggers, follows SQLite's rules.
+// The bodies of rules, and of triggers in SQLite's dialect, must see the present, and run within the same step as the change's own queries. So a
+// change of a view follows SQLite's rules, and so does one that fires such a body, if that may read rows (schema_text/firing_triggers.hpp).
 #pragma once
 
 #include "sql/read/read_table.hpp"

@@ -1,11 +1,13 @@
 // Scripts whose statements depend on each other, in scripts/. Each line is a statement, and the indented one below it is PostgreSQL 15's answer:
 // its rows and its tag, or the SQLSTATE of its error. Without one, any answer but an error will do.
 #include <doctest/doctest.h>
+#include <fmt/format.h>
 
 #include <fstream>
 #include <sstream>
 #include <string>
 
+#include "sql/parse/head.hpp"
 #include "unit/pg/talk.hpp"
 
 using namespace ddb;
@@ -25,8 +27,21 @@ std::string outcome_of(Talk& talk, const std::string& statement) {
   return out;
 }
 
-void run_script(const std::string& name) {
+/// Definitions that must change no answer of a script.
+struct Bystanders {
+  std::string_view first = {};       // runs before the script
+  std::string_view each_table = {};  // runs behind each CREATE TABLE, whose table is {0}
+};
+
+void add_bystanders(Talk& talk, const std::string& statement, const Bystanders& bystanders) {
+  const sql::Head head = sql::parse_statement(statement).head;
+  if (head.tag == "CREATE TABLE" && !head.temporary)
+    REQUIRE(does(talk, fmt::format(fmt::runtime(bystanders.each_table), head.object.back())));
+}
+
+void run_script(const std::string& name, const Bystanders& bystanders = {}) {
   Talk talk;
+  if (!bystanders.first.empty()) REQUIRE(does(talk, bystanders.first));
   std::ifstream file{"t/unit/pg/scripts/" + name + ".txt"};
   size_t answers = 0;
   for (std::string statement; std::getline(file, statement);) {
@@ -35,6 +50,7 @@ void run_script(const std::string& name) {
     std::string answer;
     if (file.peek() == ' ' && std::getline(file >> std::ws, answer)) CHECK(outcome_of(talk, statement) == answer);
     else REQUIRE(does(talk, statement));
+    if (answer.empty() && !bystanders.each_table.empty()) add_bystanders(talk, statement, bystanders);
     answers += answer.empty() ? 0 : 1;
   }
   CHECK(answers > 0);
@@ -131,6 +147,30 @@ TEST_CASE("script: numerics in records") { run_script("digits"); }
 TEST_CASE("script: citext") { run_script("citext"); }
 TEST_CASE("script: columns of bit strings") { run_script("bits"); }
 TEST_CASE("script: fields of intervals, qualified columns in indexes, and pg_proc") { run_script("definitions"); }
+
+TEST_CASE("script: policies that hide nothing, and triggers that do nothing, change no answer (SN1, SN2, SN3)") {
+  constexpr Bystanders all[]{
+      {.each_table = "CREATE POLICY everyone ON {0} USING (true)"},
+      {.each_table = "ALTER TABLE {0} ENABLE ROW LEVEL SECURITY"},
+      {.first = "CREATE ROLE clerk; GRANT ALL ON SCHEMA public TO clerk; SET ROLE clerk",
+       .each_table = "ALTER TABLE {0} ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY; "
+                     "CREATE POLICY everyone ON {0} USING (current_user = 'clerk')"},
+      {.first = "CREATE FUNCTION idle() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RETURN NULL; END $$",
+       .each_table = "CREATE TRIGGER idle AFTER INSERT OR UPDATE OR DELETE ON {0} FOR EACH ROW EXECUTE FUNCTION idle()"}};
+  for (const Bystanders& bystanders : all)
+    for (const std::string name : {"snapshot", "returning", "parts", "effects"}) {
+      CAPTURE(bystanders.each_table);
+      run_script(name, bystanders);
+    }
+  // RETURNING refuses to read its table by a column that such a trigger may set.
+  constexpr Bystanders before_rows{
+      .first =
+          "CREATE FUNCTION idle() RETURNS trigger LANGUAGE plpgsql AS "
+          "$$ BEGIN IF tg_op = 'DELETE' THEN RETURN old; END IF; RETURN new; END $$",
+      .each_table = "CREATE TRIGGER idle BEFORE INSERT OR UPDATE OR DELETE ON {0} FOR EACH ROW EXECUTE FUNCTION idle()"};
+  for (const std::string name : {"snapshot", "parts", "effects"}) run_script(name, before_rows);
+}
+TEST_CASE("script: a policy is no trigger, and a rule counts only where it fires and reads") { run_script("stored-as-triggers"); }
 
 TEST_CASE("crypt refuses a salt that would hold up the gateway") {
   Talk talk;

@@ -14,6 +14,7 @@
 #include "sql/numbering/sequence.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema_text/default_text.hpp"
+#include "sql/schema_text/row_security.hpp"
 
 namespace ddb::pg::queries {
 
@@ -78,16 +79,18 @@ bool may_reread_table(const Change& bound) {
   return found;
 }
 
-bool has_single_key(const sql::Table& table) {
+bool has_single_key(const sql::Table& table, const sql::Schema& schema) {
   const auto& key = table.declared_key();
-  if (table.identity.kind == sql::ObjectKind::partition && key[0].column == sql::rowid_column) return false;  // its view has none
+  // The view of a partition has no rowids, and neither has the query that applies a table's policies.
+  const bool hides_rowids = table.identity.kind == sql::ObjectKind::partition || sql::RowSecurity::of(schema, table.name).enabled;
+  if (hides_rowids && key[0].column == sql::rowid_column) return false;
   return key.size() == 1 &&
          (table.clustering != sql::Clustering::primary_key || table.primary_key.empty() || table.column(key[0].column)->not_null);
 }
 
 /// SQLite's DELETE has no USING.
-void move_sources_into_where(Select& erase, const sql::Table& table, const std::vector<Value>& kept) {
-  const bool by_key = has_single_key(table);
+void move_sources_into_where(Select& erase, const sql::Table& table, const sql::Schema& schema, const std::vector<Value>& kept) {
+  const bool by_key = has_single_key(table, schema);
   const Value key = by_key ? key_values(table, table.declared_key(), table.name).front() : integer_constant(1);
   Select rows = select_from({keeping(key, table, {}, kept)}, std::exchange(erase.from, {}));
   rows.where = erase.where;
@@ -115,7 +118,8 @@ Select rewrite_change(Rewriter& rewriter, const Select& bound) {
   out.targets = std::move(targets);
   // Only with FROM does SQLite compute all new values before it changes a row.
   if (out.from.empty() && (!kept.empty() || may_reread_table(*bound.change))) out.from.push_back(subquery_source(select_of({1})));
-  if (change->verb == Change::Verb::erase && !out.from.empty()) move_sources_into_where(out, *change->table, kept);
+  if (change->verb == Change::Verb::erase && !out.from.empty())
+    move_sources_into_where(out, *change->table, rewriter.context.schema, kept);
   if (change->verb != Change::Verb::update || kept.empty()) return out;
   if (std::ranges::any_of(change->assignments, [](const Assignment& one) { return one.columns.size() > 1; }))
     unsupported("RETURNING of another table's column or of changed rows, where a subquery sets several columns,",

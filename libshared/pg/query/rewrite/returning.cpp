@@ -10,7 +10,10 @@
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/walk.hpp"
 #include "sql/parse/effects.hpp"
+#include "sql/schema_text/firing_triggers.hpp"
+#include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 #include "sql/write/new_values.hpp"
 
 namespace ddb::pg::queries {
@@ -117,8 +120,15 @@ class ReturningRewrite {
     return found;
   }
 
+  /// The query that applies policies has no rowids by which to tell new rows. The statement's snapshot hides them as well (SN1).
+  bool relies_on_snapshot() const {
+    const auto is_program = [](const sql::Trigger& trigger) { return descriptor_of(trigger).function.has_value(); };
+    return table_.primary_key.empty() && table_.identity.kind == sql::ObjectKind::table && !rewriter_.context.is_stored() &&
+           sql::RowSecurity::of(schema_, table_.name).enabled && sql::allows_snapshot(schema_, table_, {}, is_program);
+  }
+
   From without_new_rows(const From& from) {
-    if (!shows_changed_rows(from)) return mapped(from, without_new_rows_);
+    if (!shows_changed_rows(from) || relies_on_snapshot()) return mapped(from, without_new_rows_);
     if (from.shape == From::Shape::common)
       unsupported("RETURNING of an INSERT from a part of WITH that reads the changed table", from.offset, "read the table there");
     if (from.table == nullptr || (change_.upsert && !change_.upsert->assignments.empty()))
