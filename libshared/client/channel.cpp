@@ -90,7 +90,7 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
     return id;
   }
 
-  /// A request that a node may drop has no effect, so it need not wait a round trip for the Hello. Until that comes it counts as not sent.
+  /// A request that a node may drop has no effect, so it need not wait a round trip for the Hello. Until that comes it stays `unsent`.
   std::vector<proto::Packet> early_requests() {
     std::vector<proto::Packet> early;
     for (auto& [id, waiting] : waiters) {
@@ -167,6 +167,8 @@ struct Channel::Impl : std::enable_shared_from_this<Impl> {
   }
 
   Error reason_for(const Waiting& waiting, const Error& reason) const {
+    // PD1: a node may have died of an early request before its Hello has left.
+    if (waiting.unsent && waiting.left_early && reason.code == Code::unavailable) return {Code::unknown_outcome, reason.message, reason.hint, {}};
     if (waiting.unsent) return reason;
     return {Code::unknown_outcome, "no answer from " + to_string(address) + ": " + reason.message, {}, {}};
   }

@@ -1,8 +1,12 @@
 #include "client/cluster.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
+#include "base/brief.hpp"
 #include "base/memory_budget.hpp"
+#include "client/reported_event.hpp"
 
 namespace ddb::client {
 
@@ -19,6 +23,13 @@ ClusterClient::ClusterClient(net::Loop& loop, const ClusterOptions& options)
                .warning = options.warning}},
       ranges_{oracle_},
       router_{ranges_, loop, identity_, {.attempt_timeout = options.attempt_timeout, .figures = &figures_, .locality = options.locality}},
-      readers_{oracle_} {}
+      readers_{oracle_} {
+  router_.on_suspension([this](const std::string& address, RangeId range, Duration length) {
+    const std::string text = fmt::format("the node at {} was lost under a read of range {} with pushdown, which is suspended for {}",
+                                         address, range.value, brief_time(length));
+    if (options_.warning) options_.warning(text);
+    report_event(oracle_, address, {0, "pushdown_suspended", text}, [](const Result<void>&) {});
+  });
+}
 
 }  // namespace ddb::client

@@ -5,6 +5,9 @@
 #include <utility>
 
 #include "client/later.hpp"
+#include "client/plain_read.hpp"
+#include "client/pushdown_suspensions.hpp"
+#include "client/pushdown_trials.hpp"
 #include "client/timeout_scaling.hpp"
 #include "codec/archive.hpp"
 #include "codec/key.hpp"
@@ -13,6 +16,7 @@
 #include "policy/locality.hpp"
 #include "proto/held_ids.hpp"
 #include "proto/overload.hpp"
+#include "proto/pushdown.hpp"
 #include "proto/within.hpp"
 #include "txn/nearest.hpp"
 
@@ -65,14 +69,21 @@ bool is_part(const RangeRequestBody& body) {
   return read != nullptr && read->parts > 0;
 }
 
-/// OV5: each database has one flow for the pages of long scans, one for other scans, and one for all other requests.
-uint32_t flow_of(BytesView key, const RangeRequestBody& body) {
+uint64_t table_of_key(BytesView key) {
   uint64_t table = 0, index = 0;
   (void)codec::take_key_prefix(key, table, index);
+  return table;
+}
+
+/// OV5: each database has one flow for the pages of long scans, one for other scans, and one for all other requests.
+uint32_t flow_of(BytesView key, const RangeRequestBody& body) {
   const auto* read = std::get_if<proto::ReadRequest>(&body);
   const bool scans = read != nullptr && read->scan;
-  return static_cast<uint32_t>(table >> proto::object_ids_log2) * 3 + (spares_leader(body) ? 2 : scans ? 1 : 0);
+  return static_cast<uint32_t>(table_of_key(key) >> proto::object_ids_log2) * 3 + (spares_leader(body) ? 2 : scans ? 1 : 0);
 }
+
+/// PD3: a current read is short, and its timestamp may be an old one.
+Timestamp lasting_read_ts(const proto::ReadRequest& read) { return read.wants_current ? Timestamp{} : read.read_ts; }
 
 /// Why the nearest replica has not answered a read of the past, and what counts that; null: it has.
 struct SentOn {
@@ -126,6 +137,14 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     Instant expires;
     Extend extend;
     proto::Urgency urgency;
+  };
+
+  /// What an attempt does with the pushdown of its request.
+  enum class Pushed : uint8_t {
+    nothing,   // it has none
+    withheld,  // PD2
+    sent,
+    on_trial,  // PD4
   };
 
   Impl(RangeCache& the_cache, net::Loop& the_loop, const net::Identity& the_identity, const RouterOptions& the_options)
@@ -261,7 +280,39 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     if (!target) return fail_later(std::move(request), std::move(target.error()));
     if (!proto::is_within(*request.body, route->descriptor.span))
       return fail_later(std::move(request), {Code::wrong_range, "the request spans several ranges", {}, {}});
-    transmit(*target, *route, std::move(request));
+    if (const auto* read = proto::read_with_pushdown(*request.body)) return push_down(*target, *route, *read, std::move(request));
+    transmit(*target, *route, std::move(request), Pushed::nothing);
+  }
+
+  PushdownSuspensions::Scope scope_of(const Request& request) const {
+    return {identity.cluster, table_of_key(request.key), !std::get<proto::ReadRequest>(*request.body).keys.empty()};
+  }
+
+  void push_down(const Target& target, const txn::RangeMap::Route& route, const proto::ReadRequest& read, Request&& request) {
+    using Turn = PushdownTrials::Turn;
+    const Instant now = net::Loop::now();
+    const auto scope = scope_of(request);
+    if (suspensions.withholds(scope, lasting_read_ts(read), now)) return transmit(target, route, std::move(request), Pushed::withheld);
+    if (scope.is_of_keys || read.select.empty()) return transmit(target, route, std::move(request), Pushed::sent);
+    const NodeId node = std::ranges::find(route.descriptor.replicas, target.replica, &proto::ReplicaInfo::id)->node;
+    const Turn turn = trials.turn_of(read, scope.table, node, now);
+    if (turn == Turn::later) return trials.wait(read, [this, request = std::move(request)]() mutable { dispatch(std::move(request), true); });
+    transmit(target, route, std::move(request), turn == Turn::trial ? Pushed::on_trial : Pushed::sent);
+  }
+
+  /// PD1.
+  void suspend_pushdown(const Request& request, const Channel& lost, RangeId range) {
+    const auto& read = std::get<proto::ReadRequest>(*request.body);
+    const auto length = suspensions.suspend(scope_of(request), lasting_read_ts(read), net::Loop::now());
+    if (length && suspended) suspended(to_string(lost.address()), range, *length);
+  }
+
+  void end_pushdown(const Request& request, Pushed pushed, Result<RangeReply>& reply) {
+    const auto& read = std::get<proto::ReadRequest>(*request.body);
+    auto* const rows = reply ? std::get_if<proto::ReadReply>(&*reply) : nullptr;
+    if (pushed == Pushed::on_trial) trials.end(read, table_of_key(request.key), rows != nullptr, net::Loop::now());
+    if (pushed != Pushed::withheld || rows == nullptr) return;
+    if (auto applied = apply_pushdown(read, *rows); !applied) *reply = std::move(applied.error());
   }
 
   /// There are others: to wait for one that stands still, or was lost, is worth no more than a few of its round trips.
@@ -284,33 +335,42 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     return [this, end] { return std::min(end, net::Loop::now() + options.attempt_timeout); };
   }
 
-  void transmit(const Target& target, const txn::RangeMap::Route& route, Request&& request) {
+  void transmit(const Target& target, const txn::RangeMap::Route& route, Request&& request, Pushed pushed) {
     const Instant now = net::Loop::now();
     const Duration left = request.deadline - now;
-    if (left <= Duration::zero())
+    const auto* const read = std::get_if<proto::ReadRequest>(request.body.get());
+    if (left <= Duration::zero()) {
+      if (pushed == Pushed::on_trial) trials.end(*read, table_of_key(request.key), false, now);
       return fail_later(std::move(request), {Code::unavailable, "no time is left to ask " + to_string(target.channel->address()), {}, {}});
+    }
     if (!target.channel->has_open_batch()) count(&Figures::requests);
     offer_replicas(*target.channel, route, now);
-    Bytes encoded = encode_request(route.descriptor.epoch, *request.body);
+    const proto::Epoch& epoch = route.descriptor.epoch;
+    Bytes encoded = pushed == Pushed::withheld ? encode_request(epoch, plain_read(*read)) : encode_request(epoch, *request.body);
+    // A node that is busy with a page for a moment must not count as lost (PD1).
+    const bool computes = pushed >= Pushed::sent && read->keys.empty();
     // Sent again too early, a large request would only add to what the node has to do.
-    const Duration patience = request.near ? patience_with_near(*target.channel) : options.attempt_timeout;
+    const Duration patience = request.near && !computes ? patience_with_near(*target.channel) : options.attempt_timeout;
     const Duration timeout = std::min(left, patience + time_for(encoded.size()));
     repeats.sent();
     const proto::Errand errand = request.errand;
     const proto::Urgency urgency = request.urgency;
     proto::Queueing queueing{.flow = flow_of(request.key, *request.body)};
-    if (const auto* read = std::get_if<proto::ReadRequest>(request.body.get()); read != nullptr && !read->update_id) {
+    if (read != nullptr && !read->update_id) {
       const Duration useful = request.expires > now ? std::min(timeout, request.expires - now) : timeout;
       queueing.timeout_ms = static_cast<uint32_t>(std::chrono::ceil<std::chrono::milliseconds>(useful).count());
     }
     Extend extend = extension_of(request, encoded.size());
     target.channel->request(route.descriptor.id, std::move(encoded), timeout,
-                            [this, range = route.descriptor.id, to = target, sent = now,
+                            [this, range = route.descriptor.id, to = target, sent = now, pushed,
                              request = std::move(request)](Result<Bytes> body) mutable {
                               if (body) note_round_trip(*to.channel, sent, request.near);
+                              else if (pushed >= Pushed::sent && body.error().code == Code::unknown_outcome && !to.channel->up())
+                                suspend_pushdown(request, *to.channel, range);
                               auto reply = body ? codec::decode<RangeReply>(*body) : std::unexpected(std::move(body.error()));
                               learn(range, to.replica, body.has_value(), reply);
                               if (reply) learn_ahead(range, request.near, *reply);
+                              if (pushed != Pushed::nothing) end_pushdown(request, pushed, reply);
                               answered(std::move(request), std::move(reply), to);
                             }, errand, queueing, std::move(extend), urgency);
   }
@@ -388,6 +448,9 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
   const Channel* near_last = nullptr;  // of those near, asked so many times in a row
   uint32_t near_asked = 0;
   proto::Repeats repeats;
+  PushdownSuspensions& suspensions = PushdownSuspensions::of_process();
+  PushdownTrials trials;
+  Suspended suspended;
   Random random{net::entropy()};
   const Channel* answerer = nullptr;
   const char* reason = "";
@@ -419,6 +482,8 @@ void Router::ask(const net::Address& address, const proto::AdminRequest& request
     done(codec::decode<proto::AdminReply>(*body));
   });
 }
+
+void Router::on_suspension(Suspended tell) { impl_->suspended = std::move(tell); }
 
 bool Router::leads_near(BytesView key) const {
   const auto* route = impl_->cache.map().find(key);

@@ -21,6 +21,7 @@ struct RouterOptions {
 /// again is the caller's to decide (txn::Coordinator); when, is decided here: after a pause that grows with `repeats`.
 /// A replica behind a broken link is reached through another one (FW1).
 /// A read of the past goes to the nearest replica (X4), and on to the leader if that one cannot answer (X5).
+/// A read with pushdown is tried on one node first (PD4), and sent as a plain read after the loss of a node (PD1).
 class Router {
  public:
   Router(RangeCache& cache, net::Loop& loop, const net::Identity& identity, const RouterOptions& options = {});
@@ -38,6 +39,10 @@ class Router {
   void send(const Bytes& key, std::shared_ptr<const proto::RangeRequestBody> body, uint32_t repeats, Instant deadline,
             Done<proto::RangeReply> done, proto::Errand errand = proto::Errand::goes_on, Instant expires = Instant::max(), Extend extend = {},
             proto::Urgency urgency = proto::Urgency::now);
+
+  /// PD1: a node was lost under a read of `range`, and pushdown is suspended for `length`.
+  using Suspended = std::function<void(const std::string& address, RangeId range, Duration length)>;
+  void on_suspension(Suspended tell);
 
   /// Whether a connected node runs a program below this level (UP4).
   bool has_node_below(uint32_t level) const;

@@ -4,6 +4,7 @@
 #include <deque>
 #include <utility>
 
+#include "client/pushdown_suspensions.hpp"
 #include "codec/archive.hpp"
 #include "gateway/activity_port.hpp"
 #include "gateway/fragment_messages.hpp"
@@ -38,6 +39,9 @@ class FragmentClient::Run {
   Result<void> to_end(const std::function<Result<void>()>& check) {
     for (const Instant connected_by = net::Loop::now() + workers_connect_max; !schedule_.is_done();) {
       if (auto goes_on = check(); !goes_on) return goes_on;
+      if (client::PushdownSuspensions::of_process().has_suspended_scans(client_.cluster_.oracle().identity().cluster,
+                                                                        net::Loop::now()))
+        return fail(Code::refused, "pushdown is suspended after the loss of a node");  // PD2
       start_fragments();
       const bool connects = schedule_.awaits_connections() && net::Loop::now() < connected_by;
       if (schedule_.is_stuck() && !connects) return std::unexpected(last_error_);

@@ -1,5 +1,5 @@
 // What programs report about copied stubs of an adopted database (sqlite/enrolment.hpp), for `ddb-status events`.
-// The main database also has its new aliases here.
+// The main database also has its new aliases here, and the events of gateways (client/reported_event.hpp).
 //
 //   metadata key of the database   value
 //   stub_event/<slot>              StubEvent; a digest of its text chooses the slot, which bounds their number
