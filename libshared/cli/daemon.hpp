@@ -10,6 +10,7 @@
 #include <string>
 #include <utility>
 
+#include "cli/crash_report.hpp"
 #include "cli/key_watch.hpp"
 #include "cli/log.hpp"
 #include "cli/ready.hpp"
@@ -59,8 +60,8 @@ inline server::Events events_in(Log& log, std::function<void(const Error&)> fail
 /// A server that needs nothing but a loop.
 class Daemon {
  public:
-  /// `log`: file; empty: stderr. `spin`: as net::Loop::set_spin().
-  Daemon(std::string log, Duration spin) : path_{std::move(log)}, spin_{spin} {}
+  /// `log`: file; empty: stderr. `spin`: as net::Loop::set_spin(). `directory`: of the store whose events get a crash; empty: none.
+  Daemon(std::string log, Duration spin, std::string directory = {}) : path_{std::move(log)}, spin_{spin}, directory_{std::move(directory)} {}
 
   /// `Server` as server::NodeStores is. Returns when it has stopped or failed. One that finds its data damaged and can mend them goes on
   /// after that, in the same process, unless it was told to stop.
@@ -71,6 +72,13 @@ class Daemon {
       if (auto opened = log_.open(path_); !opened) return opened;
     }
     if (auto fit = prepare_keys(log_, options.insecure); !fit) return fit;
+    return report_crashes(log_, [&] { return live_and_mend<Server>(options, farewell); });
+  }
+
+ private:
+  template <class Server, class Options>
+  Result<void> live_and_mend(const Options& options, const std::string& farewell) {
+    if (!directory_.empty()) record_crashes_in(directory_ + "/events");
     for (;;) {
       std::optional<StopSignals> signals{std::in_place};
       auto ended = live<Server>(options, farewell);
@@ -88,7 +96,6 @@ class Daemon {
     }
   }
 
- private:
   template <class Server, class Options>
   Result<void> live(const Options& options, const std::string& farewell) {
     net::Loop loop;
@@ -118,6 +125,7 @@ class Daemon {
 
   const std::string path_;
   const Duration spin_;
+  const std::string directory_;
   Log log_;
 };
 

@@ -43,6 +43,9 @@ class Log {
   void warning(std::string_view message) { count(Level::warning, message); }
   void error(std::string_view message) { write(Level::error, message); }
 
+  /// The file of the moment, for a signal handler, which cannot wait for the mutex.
+  int descriptor() const { return fd_; }
+
  private:
   // With the mutex held:
   void put(Level level, std::string_view message);

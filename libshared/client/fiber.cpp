@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/crash_context.hpp"
 #include "client/stacks.hpp"
 #include "client/blocking_scope.hpp"
 #include "env/yield.hpp"
@@ -64,6 +65,7 @@ struct Fibers::Fiber {
   StackBounds stack;
   StackBounds caller_stack;
   env::YieldState yield_state;  // while it runs: that of its caller
+  const CrashContext* crash_context = nullptr;  // likewise
 };
 
 struct Fibers::Impl : std::enable_shared_from_this<Impl> {
@@ -82,11 +84,13 @@ struct Fibers::Impl : std::enable_shared_from_this<Impl> {
     Fiber& fiber = found->second;
     if (env::Yielder* const yielder = fiber.yield_state.yielder) yielder->restart();
     std::swap(env::yield_state, fiber.yield_state);
+    std::swap(crash_context, fiber.crash_context);
     void* frames = nullptr;
     begin_switch(&frames, fiber.stack);
     fiber.self = std::move(fiber.self).resume();
     end_switch(frames);
     std::swap(env::yield_state, fiber.yield_state);
+    std::swap(crash_context, fiber.crash_context);
     running = 0;
     if (fiber.self) return;
     fibers.erase(found);

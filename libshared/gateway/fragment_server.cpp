@@ -5,6 +5,7 @@
 
 #include "codec/archive.hpp"
 #include "codec/database_keys.hpp"
+#include "gateway/statement_shape.hpp"
 #include "proto/version.hpp"
 #include "sql/change/index_fragments.hpp"
 #include "sql/parse/sql_error.hpp"
@@ -143,6 +144,7 @@ void FragmentServer::work() {
     Job& job = *jobs_.at(id);
     const auto& [read_ts, task, place] = job.fragment;
     if (job.yield()) {
+      const auto scope = request_crash_scope("fragment");
       const auto* const index = std::get_if<sql::IndexFragment>(&task);
       auto summary = index != nullptr ? sql::run_index_fragment(gateway_.kv(), *index, read_ts, job)
                                       : run_query(job, std::get<sql::QueryFragment>(task), read_ts);
@@ -155,6 +157,7 @@ void FragmentServer::work() {
 }
 
 Result<sql::FragmentSummary> FragmentServer::run_query(Job& job, const sql::QueryFragment& query, Timestamp read_ts) {
+  const auto scope = statement_crash_scope(query.sql, Protocol::rpc);
   auto opened = open_session(query);
   if (!opened) return fail(Code::refused, opened.error().message);
   const auto& [database, context, session] = **opened;

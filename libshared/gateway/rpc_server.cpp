@@ -285,6 +285,7 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
       const auto session = session_.open();
       if (!session) return std::unexpected(session.error());
       if (ask.what == AskCall::What::describe) {
+        const auto scope = statement_crash_scope(ask.sql, Protocol::rpc);
         const auto described = (*session)->describe(ask.sql);
         return described ? sql::SqlResult<Bytes>{encode_description(id, *described)} : std::unexpected(described.error());
       }

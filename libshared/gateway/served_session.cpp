@@ -65,6 +65,7 @@ sql::SqlResult<void> ServedSession::apply_limits(sql::Session& session) {
 sql::SqlResult<sql::StatementResult> ServedSession::execute(std::string_view text, std::span<const sql::Parameter> parameters,
                                                             sql::RowSink& rows, Instant arrived) {
   if (abandoned_) return std::unexpected(interrupted_statement());
+  const auto scope = statement_crash_scope(text, protocol_);
   arrived_ = arrived;
   statement_ = shown_part(text.substr(std::min(text.find_first_not_of(" \t\r\n"), text.size())));
   statement_at_ = unix_microseconds();

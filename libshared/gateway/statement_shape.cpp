@@ -221,6 +221,13 @@ class ShapeBuilder {
   size_t rows_end_ = SIZE_MAX;  // behind the rows of the last VALUES
 };
 
+/// SQLite takes "text" for a string wherever it can be one and no column has that name.
+bool may_be_string(const ShapeToken& earlier, const ShapeToken& before, const ShapeToken& after) {
+  if (before.is("FROM")) return earlier.is("DISTINCT");
+  return !before.is(".") && !after.is(".") && !before.is("JOIN") && !before.is("INTO") && !before.is("UPDATE") &&
+         !before.is("TABLE");
+}
+
 }  // namespace
 
 std::string_view name_of(Verb verb) {
@@ -234,6 +241,23 @@ StatementShape shape_of(std::string_view statement, Protocol protocol) {
   ShapeBuilder builder;
   for (ShapeToken token = scanner.next(); !token.text.empty(); token = scanner.next()) builder.add(token);
   return builder.finish();
+}
+
+void add_crash_shape(CrashLine& line, std::string_view statement, Protocol protocol) {
+  constexpr size_t name_bytes_max = 64;
+  ShapeScanner scanner{statement, protocol};
+  const size_t end = line.add(" statement=\"").text().size() + statement_bytes_shown;
+  ShapeToken earlier, before;
+  for (ShapeToken token = scanner.next(); !token.text.empty() && line.text().size() < end;) {
+    const ShapeToken after = scanner.next();
+    const bool is_value =
+        token.kind == ShapeToken::Kind::value || (token.kind != ShapeToken::Kind::symbol && before.is("PASSWORD")) ||
+        (protocol != Protocol::postgresql && token.text.starts_with('"') && may_be_string(earlier, before, after));
+    if (token.spaced && !before.text.empty()) line.add(" ");
+    line.add_escaped(is_value ? "?" : token.text.substr(0, name_bytes_max));
+    earlier = std::exchange(before, std::exchange(token, after));
+  }
+  line.add("\"");
 }
 
 }  // namespace ddb::gateway

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/crash_context.hpp"
 #include "gateway/activity.hpp"
 
 namespace ddb::gateway {
@@ -23,5 +24,14 @@ struct StatementShape {
 /// Constants, parameters and names of savepoints become $1, $2 and so on. A list of them after IN keeps only its first, and VALUES only
 /// its first row. Takes any bytes, in linear time; an unfinished literal is a constant.
 StatementShape shape_of(std::string_view statement, Protocol protocol);
+
+/// Appends the beginning of a statement with a question mark for each value. Unlike shape_of(), it is safe in a signal handler.
+void add_crash_shape(CrashLine& line, std::string_view statement, Protocol protocol);
+
+/// `statement`, a string or a view, is read only at a crash: it may change meanwhile, and must outlive the scope.
+template <class Text>
+auto statement_crash_scope(const Text& statement, Protocol protocol) {
+  return CrashScope{[&statement, protocol](CrashLine& line) { add_crash_shape(line, statement, protocol); }};
+}
 
 }  // namespace ddb::gateway

@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <csignal>
 #include <tuple>
 #include <utility>
 
 #include "cli/text.hpp"
 #include "net/log_pairs.hpp"
+#include "net/test_crash.hpp"
 
 namespace ddb::gateway {
 
@@ -91,6 +93,7 @@ std::pair<uint64_t, Verb> Statements::identify(std::string_view text, Protocol p
 
 void Statements::count(const Account& account, const Ending& ending, Duration time, const Run* run) {
   const auto [shape, verb] = identify(ending.text, account.protocol);
+  if (!net::test_crash().empty() && net::test_crash() == name_of(verb)) (void)std::raise(SIGSEGV);
   times_[static_cast<size_t>(verb)].add(time);
   const auto found = entries_.find(shape + account.key);
   // In a text that was not understood, a secret may stand where no value is expected.

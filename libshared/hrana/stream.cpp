@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "base/crash_context.hpp"
 #include "sql/execute/prefetcher.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -198,6 +199,7 @@ sql::SqlResult<void> Stream::run_sequence(const SqlSource& source) {
 
 sql::SqlResult<void> Stream::describe(const SqlSource& source, std::string& body) {
   const auto text = text_of(source);
+  const auto scope = request_crash_scope("describe");
   auto description = text ? connection_.describe(*text) : std::unexpected(text.error());
   if (!description) return std::unexpected(description.error());
   name_numbered_parameters(*text, description->parameters);

@@ -11,6 +11,7 @@
 #include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "mvcc/key.hpp"
+#include "proto/request_kinds.hpp"
 #include "proto/within.hpp"
 #include "range/evaluate_batch.hpp"
 #include "range/evaluate_current.hpp"
@@ -190,6 +191,7 @@ std::vector<env::TableSpan> DataMachine::spans(const proto::RangeDescriptor& des
 }
 
 void DataMachine::apply(LogIndex index, Term term, BytesView bytes, std::optional<uint64_t> cookie, env::WriteBatch& out) {
+  const auto scope = request_crash_scope("apply", host_.descriptor().id.value);
   if (apply_disk_.is_pending() && host_.may_postpone_entry()) return host_.postpone_entry();
   const auto command = codec::decode<DataCommand>(bytes);
   DDB_ASSERT(command);  // of a kind that this version does not know: to go on would be to diverge
@@ -629,6 +631,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
 }
 
 Verdict DataMachine::verdict_of(const Task& task, mvcc::KeySampler* passed) {
+  const auto scope = proto::range_crash_scope(task.request.body, host_.descriptor().id);
   const CommitContext context{host_.state(), floor_, record_floor_, recent_, record(), task.fresh, task.progress.get(), &riders_};
   return std::visit(
       Overloaded{[&](const proto::ReadRequest& r) { return verdict_of_read(context, r, passed); },

@@ -2,6 +2,7 @@
 #include "base/rule.hpp"
 #include "batch/scan_program.hpp"
 #include "codec/archive.hpp"
+#include "proto/request_kinds.hpp"
 #include "range/data_machine.hpp"
 #include "range/evaluate_batch.hpp"
 #include "replica/check_request.hpp"
@@ -92,6 +93,7 @@ proto::RangeReply DataMachine::validate_ahead(const proto::RangeRequest& request
 }
 
 proto::RangeReply DataMachine::read_past(const proto::RangeRequestBody& body, const proto::ReadRequest& read) {
+  const auto scope = proto::range_crash_scope(body, host_.descriptor().id);
   mvcc::KeySampler* passed = tally_.begin();
   Verdict verdict =
       read.spans.empty()

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/crash_context.hpp"
 #include "codec/archive.hpp"
 #include "net/log_pairs.hpp"
 #include "proto/disk_notice.hpp"
@@ -96,8 +97,10 @@ void Incoming::received(replica::ConnectionId from, proto::Packet&& packet) {
   if (forwarder_.forwards(from)) return forwarder_.forward(from, std::move(packet));
   if (auto* request = std::get_if<proto::ClientRequest>(&packet)) {
     if (times_) times_->arrived(from, *request, net::Loop::now());
+    const auto scope = request_crash_scope(request_kind(what_, *request));
     events_.request({from, request->id}, std::move(*request));
   } else if (const auto* batch = std::get_if<proto::PeerBatch>(&packet)) {
+    const auto scope = request_crash_scope("raft");
     events_.peers(*batch);
   } else if (const auto* founding = std::get_if<proto::FoundingMessage>(&packet); founding && events_.founding) {
     events_.founding(*founding);

@@ -1,5 +1,6 @@
 #include "server/node_server.hpp"
 
+#include <csignal>
 #include <fmt/format.h>
 
 #include <filesystem>
@@ -14,12 +15,14 @@
 #include "net/advertise.hpp"
 #include "net/entropy.hpp"
 #include "net/in_process.hpp"
+#include "net/test_crash.hpp"
 #include "net/wall_clock.hpp"
 #include "proto/collect.hpp"
 #include "proto/mapped_nodes.hpp"
 #include "proto/meta_keys.hpp"
 #include "proto/overload.hpp"
 #include "proto/process.hpp"
+#include "proto/request_kinds.hpp"
 #include "proto/version.hpp"
 #include "range/data_machine.hpp"
 #include "replica/flow_control.hpp"
@@ -58,6 +61,13 @@ bool is_meant_for_oracle(RangeId range, BytesView body) {
 
 /// The overlay as throttles see it. On a full disk a flush may wait for deletions (A9), so nothing is held there.
 size_t throttled_bytes(const StoreHost& host) { return host.is_short_of_space() ? 0 : host.unflushed_bytes(); }
+
+void crash_on_pushdown(RangeId range, BytesView body) {
+  const auto request = codec::decode<proto::RangeRequest>(body);
+  if (!request || proto::read_with_pushdown(request->body) == nullptr) return;
+  const auto scope = proto::range_crash_scope(request->body, range);
+  (void)std::raise(SIGSEGV);
+}
 
 }  // namespace
 
@@ -219,6 +229,10 @@ void NodeServer::enqueue(replica::RequestToken from, proto::ClientRequest reques
 
 void NodeServer::serve(replica::RequestToken from, const proto::ClientRequest& request, Duration waited, Duration longest_wait) {
   const auto& [id, range, body, errand, queueing] = request;
+  const CrashScope scope{[&request](CrashLine& line) {
+    line.add(" request=").add(request_kind(proto::Asked::node, request)).add(" range=").add_number(request.range.value);
+  }};
+  if (net::test_crash() == "pushdown") crash_on_pushdown(range, body);
   if (queueing.timeout_ms > 0 && waited >= std::chrono::milliseconds{queueing.timeout_ms} && is_read_request(body)) {  // OV4
     ++expired_reads_;
     const Error expired{Code::try_again, "the read has waited too long at a busy node", "try again in a moment", {}};

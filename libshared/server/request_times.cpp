@@ -4,20 +4,19 @@
 #include <span>
 #include <string_view>
 
+#include "proto/request_kinds.hpp"
+
 namespace ddb::server {
 
 namespace {
 
-/// "other", then the alternatives of proto::RangeRequestBody and of proto::OracleRequest, in their order.
-constexpr auto range_kinds = std::to_array<std::string_view>(
-    {"other",  "read",  "commit", "settle",     "prepare",         "validate", "decide", "recover", "query_locks", "resolve",
-     "forget", "split", "leave",  "find_locks", "change_replicas", "lead",     "merge",  "ahead",   "keep",        "list_locks"});
+/// "other", then the alternatives of proto::OracleRequest, in their order.
 constexpr auto oracle_kinds = std::to_array<std::string_view>(
     {"other", "timestamp", "meta_range", "meta_txn", "lease_grant", "lease_keep_alive", "lease_revoke", "watch", "watch_cancel",
      "register_store", "store_heartbeat", "status", "register_member", "add_member", "remove_member", "level"});
 
 std::span<const std::string_view> kind_names(proto::Asked whom) {
-  return whom == proto::Asked::oracle ? std::span<const std::string_view>{oracle_kinds} : range_kinds;
+  return whom == proto::Asked::oracle ? std::span<const std::string_view>{oracle_kinds} : proto::range_request_kinds;
 }
 
 unsigned byte_at(BytesView bytes, size_t at) { return at < bytes.size() ? static_cast<unsigned char>(bytes[at]) : 0xff; }
@@ -34,14 +33,23 @@ size_t alternative_of(proto::Asked whom, BytesView body) {
   return byte_at(body, at + 1);
 }
 
+/// The position in kind_names().
+size_t kind_number(proto::Asked whom, const proto::ClientRequest& request) {
+  const size_t kind = request.range ? alternative_of(whom, request.body) + 1 : 0;
+  return kind < kind_names(whom).size() ? kind : 0;
+}
+
 }  // namespace
 
+std::string_view request_kind(proto::Asked whom, const proto::ClientRequest& request) {
+  return kind_names(whom)[kind_number(whom, request)];
+}
+
 void RequestTimes::arrived(replica::ConnectionId from, const proto::ClientRequest& request, Instant now) {
-  static_assert(range_kinds.size() <= kinds_max && oracle_kinds.size() <= kinds_max);
-  const size_t kind = request.range ? alternative_of(whom_, request.body) + 1 : 0;
+  static_assert(proto::range_request_kinds.size() <= kinds_max && oracle_kinds.size() <= kinds_max);
   std::vector<Open>& open = open_[from];
   if (open.size() == open_max) open.erase(open.begin());
-  open.push_back({request.id, now, kind < kind_names(whom_).size() ? kind : 0});
+  open.push_back({request.id, now, kind_number(whom_, request)});
 }
 
 void RequestTimes::answered(const replica::StoreReply& reply, Instant now) {

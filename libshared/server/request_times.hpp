@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <string_view>
 #include <vector>
 
 #include "net/metrics.hpp"
@@ -11,6 +12,9 @@
 #include "replica/store.hpp"
 
 namespace ddb::server {
+
+/// The name of a request's kind, by its first bytes.
+std::string_view request_kind(proto::Asked whom, const proto::ClientRequest& request);
 
 /// It reads only the first bytes of requests and replies.
 class RequestTimes {

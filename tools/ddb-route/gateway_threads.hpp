@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "net/loop.hpp"
+#include "net/signal_stack.hpp"
 
 namespace ddb::route {
 
@@ -35,6 +36,7 @@ class GatewayThreads {
     }
     for (const auto& worker : workers_) {
       worker->thread = std::thread{[this, &self = *worker, body] {
+        net::SignalStack stack;
         body(*self.member);
         first_.post([ended = ended_] { ++*ended; });
         self.loop.run_until([&] { return self.is_free; });  // visit() may still come

@@ -16,7 +16,9 @@
 #include "cli/ready.hpp"
 #include "cli/tool.hpp"
 #include "client/oracle_check.hpp"
+#include "client/pushdown_suspensions.hpp"
 #include "codec/archive.hpp"
+#include "crash_file.hpp"
 #include "gateway_threads.hpp"
 #include "gateway/all_gateways.hpp"
 #include "gateway/database_lock.hpp"
@@ -116,6 +118,7 @@ class Daemon {
     gateway_.share_row_ids(first_.row_ids_);
     const auto opened = gateway_.run([this, name = registered_address()] { return open_patiently(name); });
     if (!opened) return stopping_ ? Result<void>{} : opened;
+    if (is_first() && options_.node.directory.empty()) take_over_crash_file(gateway_.oracle(), registered_address());
     const auto served = stopping_ ? Result<void>{} : serve();
     (void)gateway_.run([this] { return gateway_.close(), Result<void>{}; });
     loop_.run_until([this] { return crew_.has_ended(); });
@@ -162,6 +165,7 @@ class Daemon {
     options.metrics.program = "ddb-node";
     options.metrics.version = cli::version;
     options.has_gateway = true;
+    cli::record_crashes_in(options.directory + "/events");
     OwnNode node{loop_, std::move(options), log_};
     try {
       if (auto started = node.start(); !started) return started;
@@ -457,6 +461,9 @@ class Daemon {
     add_metrics(out);
     crew_.visit([&](Daemon& other) { other.add_metrics(out); });
     out.label_samples({}, {});
+    const auto& suspensions = client::PushdownSuspensions::of_process();
+    out.counter("ddb_pushdown_suspensions_total", "Times that pushdown was suspended after the loss of a node.", suspensions.begun());
+    out.counter("ddb_pushdown_withheld_total", "Reads that were sent without their pushdown.", suspensions.withheld());
   }
 
   void add_metrics(net::Exposition& out) {
@@ -568,7 +575,7 @@ Result<void> serve(server::Cluster& cluster, const ServeOptions& options, cli::L
   client::ClusterOptions serving = cluster.options();
   serving.leases_locks = true;
   Daemon daemon{cluster.loop(), serving, options, log};
-  auto served = daemon.run();
+  auto served = cli::report_crashes(log, [&] { return daemon.run(); });
   upkeep.stop();
   return served;
 }

@@ -10,6 +10,7 @@
 #include <functional>
 #include <optional>
 
+#include "cli/crash_report.hpp"
 #include "net/loop.hpp"
 #include "server/local.hpp"
 #include "sqlite/directory_server.hpp"
@@ -70,11 +71,13 @@ Result<void> serve(const std::string& directory) {
     return size == 1 ? Result<void>{} : fail(Code::try_again, "no server for " + directory + " was started");
   }
   ::close(ready[0]);
-  return run_directory_server(directory, [&] {
+  const auto tell_ready = [&] {
     while (::write(ready[1], "", 1) < 0 && errno == EINTR) {
     }
     ::close(ready[1]);
-  });
+  };
+  const cli::Log log;
+  return cli::report_crashes(log, [&] { return run_directory_server(directory, tell_ready); });
 }
 
 }  // namespace ddb::sqlite

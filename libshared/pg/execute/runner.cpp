@@ -1,5 +1,6 @@
 #include "pg/execute/runner.hpp"
 
+#include "gateway/statement_shape.hpp"
 #include "pg/execute/statement_traits.hpp"
 #include "pg/session/error_reports.hpp"
 
@@ -11,6 +12,7 @@ Tag Runner::run(Statement& statement, std::span<const sql::Parameter> parameters
   if (auto opened = is_setting(statement.command) ? connection_.open() : transaction_.ready_session(); !opened)
     return std::unexpected(opened.error());
   monitor_.begin_statement(statement);
+  const auto scope = gateway::statement_crash_scope(monitor_.last_statement(), gateway::Protocol::postgresql);
   connection_->lock_timeout(state_.settings.lock_timeout());
   // It may lock rows before one of its functions waits for an advisory lock.
   state_.locks.begin_statement(connection_->has_locks() || statement.locks() || changes_rows(statement));

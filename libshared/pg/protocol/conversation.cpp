@@ -5,6 +5,7 @@
 
 #include "base/assert.hpp"
 #include "base/overloaded.hpp"
+#include "gateway/statement_shape.hpp"
 #include "pg/execute/statement_traits.hpp"
 #include "pg/parse/escaped_strings.hpp"
 #include "pg/parse/scan.hpp"
@@ -41,6 +42,17 @@ void decode_message(Message& message, const Settings& settings) {
   if (settings.parsed().standard_strings) return;
   if (auto* const query = std::get_if<SimpleQuery>(&message)) query->sql = with_escapes(query->sql);
   if (auto* const parse = std::get_if<Parse>(&message)) parse->sql = with_escapes(parse->sql);
+}
+
+void describe_message(const Message& message, CrashLine& line) {
+  if (const auto* const parse = std::get_if<Parse>(&message))
+    return gateway::add_crash_shape(line, parse->sql, gateway::Protocol::postgresql);
+  line.add(" request=")
+      .add(std::holds_alternative<Bind>(message)       ? "bind"
+           : std::holds_alternative<Describe>(message) ? "describe"
+           : std::holds_alternative<CopyData>(message) ? "copy_data"
+           : std::holds_alternative<Sync>(message)     ? "sync"
+                                                       : "other");
 }
 
 }  // namespace
@@ -82,6 +94,7 @@ void Conversation::announce(const Execute& message) {
 }
 
 bool Conversation::handle(Message& message) {
+  const CrashScope scope{[&message](CrashLine& line) { describe_message(message, line); }};
   if (copy_.is_active()) {
     if (const auto tag = copy_.take(message)) end_copy(*tag);
     if (CopyIn::expects(message)) return true;
@@ -171,6 +184,7 @@ bool Conversation::starts_again(const SqlError& error) {
 void Conversation::run_query() {
   while (query_ && query_->next < query_->statements.size()) {
     const std::string_view text = query_->statements[query_->next++];
+    const auto scope = gateway::statement_crash_scope(text, gateway::Protocol::postgresql);
     const bool alone = query_->statements.size() == 1;
     lookahead_.advance();
     std::vector<sql::Parameter> values;
