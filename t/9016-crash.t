@@ -7,11 +7,12 @@
 unset DDB_TEST_BATCHES
 export STATE_DIRECTORY="$trash"
 
-# Prints those of the three nodes that have ended.
-dead_nodes() {
-	for node in node-1 node-2 node-3; do
-		! test_gone "$(cluster_pid "$node")" || echo "$node"
+# Sets $dead to a node that has ended.
+find_dead_node() {
+	for dead in node-1 node-2 node-3; do
+		! test_gone "$(cluster_pid "$dead")" || return 0
 	done
+	false
 }
 
 crashes() {
@@ -22,7 +23,7 @@ crashes() {
 survives() {
 	before=$(crashes) && ddb-route --timeout 60s --no-header -c "$1" >got 2>err && cat got err && test "$(cat got)" = "$2" &&
 		grep "with pushdown, which is suspended for 30s" err && test "$(crashes)" = $((before + 1)) &&
-		test_within 30 eval 'dead=$(dead_nodes) && test -n "$dead"' &&
+		test_within 30 find_dead_node &&
 		grep event=crashed "$cluster/$dead/log" | tail -n 1 | grep "signal=SIGSEGV .* request=read range=[0-9]* pushdown=$3$" &&
 		restart_fragile
 }
