@@ -23,6 +23,14 @@ sessions() (
 is_refused_in_pg() {
 	sessions 24 50 "$scan;" && grep -m 1 53000 errors && grep -m 1 "try again in" errors
 }
+# Reads expire only until the gateway limits their kind, and it may do so in time. Each round therefore sends a new kind, and leaves it running.
+round=0
+expires_reads() {
+	[ "$round" -eq 0 ] || test_stop load
+	round=$((round + 1)) refused=$(metric gateway ddb_statements_refused_total)
+	echo "SELECT sum(v) FROM s AS s$round WHERE v > 0" >scan.sql && test_start load ddb-bench sql -c 200 -d 1h --timeout 300ms scan.sql &&
+		test_within 60 has_counted gateway ddb_statements_refused_total "$refused" && test_within 1 has_counted node ddb_reads_expired_total
+}
 scan='SELECT sum(v) FROM s WHERE v > 0'
 rows=300000
 
@@ -51,8 +59,7 @@ test_expect_success 'OV1: timeouts of sleepers are no overload' '
 '
 
 test_expect_success 'too many scans: the gateway refuses some, and the node drops expired reads' '
-	echo "$scan" >scan.sql && test_start load ddb-bench sql -c 200 -d 1h --timeout 300ms scan.sql &&
-	test_within 60 has_counted gateway ddb_statements_refused_total && test_within 60 has_counted node ddb_reads_expired_total
+	until expires_reads; do [ "$round" -lt 12 ] || return; done
 '
 
 test_expect_success 'OV3: meanwhile, transactions that wait for each other commit' '
