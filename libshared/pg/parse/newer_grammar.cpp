@@ -4,6 +4,7 @@
 #include <array>
 
 #include "pg/parse/scan.hpp"
+#include "pg/parse/tree.hpp"
 
 namespace ddb::pg {
 
@@ -25,12 +26,30 @@ size_t place_to_mask(std::string_view token) {
                                                                                                                     : token.npos;
 }
 
+/// To PostgreSQL 15, E'\v' is a letter and no vertical tab. For each backslash that the string loses, a space follows it.
+void drop_vertical_tabs(std::string& statement, const Token& token) {
+  size_t end = token.offset;
+  for (size_t i = token.offset; i < token.end(); ++i) {
+    if (statement[i] == '\\' && i + 1 < token.end() && statement[++i] != 'v') statement[end++] = '\\';
+    statement[end++] = statement[i];
+  }
+  statement.replace(end, token.end() - end, token.end() - end, ' ');
+}
+
 }  // namespace
 
 bool mask_newer_tokens(std::string& statement) {
-  bool masked = false;
-  for (const Token& token : scan(statement)) {
-    const size_t place = place_to_mask(std::string_view{statement}.substr(token.offset, token.size));
+  bool masked = false, escapes = false;
+  const Tokens tokens = scan(statement);
+  for (size_t i = 0; i + 1 < tokens.size(); ++i) {
+    const Token& token = tokens[i];
+    const std::string_view word = std::string_view{statement}.substr(token.offset, token.size);
+    escapes = token.form == Form::escaped || (escapes && word.starts_with('\''));  // a string may go on in the next line
+    if (escapes) drop_vertical_tabs(statement, token);
+    // The scanner looks ahead for TIME, and would stop at a comment.
+    if (const size_t gap = tokens[i + 1].offset - token.end(); sql::equal_nocase(word, "without"))
+      statement.replace(token.end(), gap, gap, ' ');
+    const size_t place = place_to_mask(word);
     if (place == std::string_view::npos) continue;
     char& letter = statement[token.offset + place];
     letter = static_cast<char>(first_mask + masked_letters.find(sql::lower(letter)));
@@ -46,9 +65,26 @@ void unmask(char* text) {
   }
 }
 
-std::string_view partition_strategy(std::string_view value) {
+bool as_older_member(std::string_view& member, std::string_view& value) {
   constexpr std::string_view prefix = "PARTITION_STRATEGY_";
-  return value.starts_with(prefix) ? value.substr(prefix.size()) : value;
+  if (member == "strategy" && value.starts_with(prefix)) value.remove_prefix(prefix.size());
+  if (member != "matchKind") return true;
+  if (value == "MERGE_WHEN_MATCHED") member = "matched", value = "true";
+  return value != "MERGE_WHEN_NOT_MATCHED_BY_TARGET";
+}
+
+std::string_view newer_clause(const Node& node) {
+  if (node.is("MergeStmt") && node.peek("returningList")) return "RETURNING in MERGE";
+  if (node.is("MergeWhenClause") && node.peek("matchKind")) return "WHEN NOT MATCHED BY SOURCE";
+  if (node.is("AlterTableCmd") && node.peek("subtype").text() == "AT_SetExpression") return "SET EXPRESSION";
+  const auto is_newer_option = [&](const Node& option) {
+    return option.peek("defname").text() != "admin" || (node.peek("is_grant") && option.peek("arg").text() != "true");
+  };
+  if (node.is("GrantRoleStmt") && std::ranges::any_of(node.peek("opt"), is_newer_option))
+    return "INHERIT, SET or ADMIN FALSE in a membership";
+  const bool is_local_time = node.is("FuncCall") && node.peek("funcformat").text() == "COERCE_SQL_SYNTAX" &&
+                             node.peek("args").size() == 1 && node.peek("funcname").back().text() == "timezone";
+  return is_local_time ? "AT LOCAL" : "";
 }
 
 }  // namespace ddb::pg

@@ -26,11 +26,21 @@ namespace ddb::pg {
 namespace {
 
 constexpr Node absent_node;
-constexpr bool has_newer_grammar = PG_VERSION_NUM >= 160000;
 
-/// Members that every node of a type has, whatever the statement says, and that mean nothing here.
-constexpr std::array<std::string_view, 8> idle_members{"location", "funcformat", "row_format", "relpersistence",
-                                                       "typemod",  "inh",        "typmod",     "isall"};
+/// Members that mean nothing here. All but the last, a column's STORAGE, are in every node of a type, whatever the statement says.
+constexpr std::array<std::string_view, 9> idle_members{"location", "funcformat", "row_format", "relpersistence", "typemod",
+                                                       "inh",      "typmod",     "isall",      "storage_name"};
+
+/// Asks the library and not its header, so that the same objects can be linked with either grammar.
+bool has_newer_grammar() {
+  static const bool is_newer = [] {
+    const PgQueryParseResult parsed = pg_query_parse("");
+    const bool is_oldest = std::string_view{parsed.parse_tree}.starts_with(R"({"version":15)");
+    pg_query_free_parse_result(parsed);
+    return !is_oldest;
+  }();
+  return is_newer;
+}
 
 constexpr size_t name_max = 63;  // bytes: the grammar cuts longer names, which ddb keeps whole
 constexpr char long_name_mark = '\x01';
@@ -94,6 +104,13 @@ PgQueryParseResult parse_on_own_stack(const std::string& text, size_t tokens) {
 
 std::unexpected<SqlError> too_complex(const char* why) { return refuse("54001", "statement is too complex", why); }
 
+/// It is a syntax error, as with the grammar of 15, so that the statement may still be read in SQLite's dialect.
+std::unexpected<SqlError> too_new(std::string_view clause) {
+  auto refusal = refuse("42601", std::string{clause} + " is not supported", "write the statement as for PostgreSQL 15");
+  refusal.error().error.cause = Cause::syntax;
+  return refusal;
+}
+
 }  // namespace
 
 struct Tree::Memory {
@@ -120,6 +137,8 @@ class TreeReader {
     pending_.push_back(value());
     return too_deep_ ? nullptr : keep(0).data();
   }
+  /// The first clause that newer_clause() has named; empty: there is none.
+  std::string_view refused_clause() const { return refused_clause_; }
 
  private:
   Node value() {
@@ -139,9 +158,8 @@ class TreeReader {
       at_ += list ? 0 : 1;
       Node child = value();
       child.member_ = member;
-      if (has_newer_grammar && member == "strategy") child.text_ = partition_strategy(child.text_);
       if (list && child.type_.empty() && child.text_.empty() && child.children_.empty()) child.present_ = false;
-      pending_.push_back(child);
+      if (!is_newer_ || as_older_member(child.member_, child.text_)) pending_.push_back(child);
       at_ += *at_ == ',' ? 1 : 0;
     }
     if (too_deep_) return node;
@@ -165,6 +183,7 @@ class TreeReader {
     if (scalar) node.text_ = node.at(0).text_, node.children_ = {};
     if (type == "List") node.children_ = node.at(0).children_;
     if (type == "A_Const") constant(node);
+    if (is_newer_ && refused_clause_.empty()) refused_clause_ = newer_clause(node);
     return node;
   }
 
@@ -224,7 +243,9 @@ class TreeReader {
 
   Tree::Memory& memory_;
   const std::string_view statement_;
+  const bool is_newer_ = has_newer_grammar();
   char* at_;
+  std::string_view refused_clause_;
   std::vector<Node> pending_;  // children of the nodes that are still open
   size_t depth_ = 0;
   bool too_deep_ = false;
@@ -292,7 +313,7 @@ SqlResult<Tree> Tree::of(std::string_view statement) {
     return too_complex("it has too many words and signs: send it in parts");
   Tree tree;
   tree.memory_->long_names = take_long_names(text);
-  const bool masked = has_newer_grammar && mask_newer_tokens(text);
+  const bool masked = has_newer_grammar() && mask_newer_tokens(text);
   tree.memory_->parsed = parse_on_own_stack(text, std::min(tokens, 2 * tokens_max));
   const PgQueryError* const error = tree.memory_->parsed.error;
   if (masked) unmask(error != nullptr ? error->message : tree.memory_->parsed.parse_tree);
@@ -304,8 +325,10 @@ SqlResult<Tree> Tree::of(std::string_view statement) {
           sql::Position{.offset = std::min(behind_characters(statement, 0, error->cursorpos - 1), statement.size())};
     return refusal;
   }
-  const Node* const all = TreeReader{*tree.memory_, statement}.read();
+  TreeReader reader{*tree.memory_, statement};
+  const Node* const all = reader.read();
   if (all == nullptr) return too_complex("it is nested too deeply");
+  if (!reader.refused_clause().empty()) return too_new(reader.refused_clause());
   if ((*all)["stmts"].size() != 1) return refuse("42601", "exactly one statement is expected here");
   tree.root_ = &(*all)["stmts"].at(0)["stmt"];
   return tree;

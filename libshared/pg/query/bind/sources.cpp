@@ -24,7 +24,7 @@ namespace {
 From bind_derived(Binder& binder, const Node& item, Scope& scope, Source& source) {
   Select inner = binder.query(item["subquery"], item["lateral"] ? &scope : scope.outer);
   resolve_results(binder, inner);
-  source.id = binder.aliases.add(item["alias"]["aliasname"].text());
+  source.id = binder.aliases.add(item["alias"] ? item["alias"]["aliasname"].text() : "pg_from");  // optional since PostgreSQL 16
   source.stars = {source.id};
   source.has_hidden = inner.is_open();
   if (source.has_hidden && item["lateral"]) unsupported("LATERAL with * of a table that does not exist", item.offset());

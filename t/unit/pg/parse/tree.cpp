@@ -99,6 +99,25 @@ TEST_CASE("parse: masks cover newer keywords and numbers, and come off again") {
   CHECK(text == statement);
 }
 
+TEST_CASE("parse: strings and pairs of words are those of PostgreSQL 15, with any libpg_query") {
+  const auto tree = Tree::of("SELECT E'a\\vb\\\\v'\n'\\v', '\\v', 1::time without /* a */ time zone");
+  REQUIRE(tree);
+  const Node& items = tree->root()["targetList"];
+  CHECK(items.at(0)["val"]["sval"].text() == "avb\\vv");
+  CHECK(items.at(1)["val"]["sval"].text() == "\\v");
+  CHECK(items.at(1)["val"].offset() == 24);
+}
+
+TEST_CASE("parse: the clauses of MERGE say whether they are for matched rows, with any libpg_query") {
+  const auto tree = Tree::of("MERGE INTO t USING s ON true WHEN MATCHED THEN DELETE WHEN NOT MATCHED THEN DO NOTHING");
+  REQUIRE(tree);
+  const Node& clauses = tree->root()["mergeWhenClauses"];
+  CHECK(clauses.at(0)["matched"].text() == "true");
+  CHECK(!clauses.at(1)["matched"]);
+  CHECK(!clauses.at(0)["matchKind"]);
+  CHECK(!clauses.at(1)["matchKind"]);
+}
+
 TEST_CASE("parse: a long name of letters beyond ASCII stays whole") {
   const std::string name = chain_of("", "é", 40);
   const auto tree = Tree::of("TABLE " + name);
