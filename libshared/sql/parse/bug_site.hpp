@@ -15,8 +15,8 @@ namespace ddb::sql::bugs {
 namespace optimization {
 constexpr Optimizations flattening = 0x1, window_inverses = 0x2, distinct = 0x10, transitivity = 0x80, unused_joins = 0x100,
                         count_of_view = 0x200, push_down = 0x1000, join_reduction = 0x2000, constant_propagation = 0x8000,
-                        bloom_filters = 0x8'0000, indexed_expressions = 0x100'0000, order_of_subquery = 0x1000'0000,
-                        exists_as_join = 0x4000'0000;
+                        bloom_filters = 0x8'0000, indexed_expressions = 0x100'0000, unused_columns = 0x400'0000,
+                        order_of_subquery = 0x1000'0000, exists_as_join = 0x4000'0000;
 }  // namespace optimization
 
 /// A node of a statement, which may have the form of a bug.
@@ -67,8 +67,9 @@ struct BugSite {
     }
     const SyntaxNode* const from = select.child(NodeKind::from);
     const auto is_known = [&](const SyntaxNode* one) { return one->is(NodeKind::join) || table((*one)[0]) != nullptr; };
-    return enclosing(NodeKind::select) == &select && !s.is_any(node.token, {"rowid", "_rowid_", "oid"}) &&
-           (from == nullptr || (std::ranges::all_of(from->children, is_known) && columns_in(from, s.name(node.token)).empty()));
+    return enclosing(NodeKind::select) == &select &&
+           (from == nullptr || (!s.is_any(node.token, {"rowid", "_rowid_", "oid"}) &&
+                                std::ranges::all_of(from->children, is_known) && columns_in(from, s.name(node.token)).empty()));
   }
   bool is_compared() const {
     return (user().is(NodeKind::cases) && user()[0].span.first == user().span.first + 1) ||
@@ -114,6 +115,7 @@ struct SqliteBug {
   void (*rewrite)(const BugSite&, Edits&) = nullptr;
 };
 
-extern const std::span<const SqliteBug> of_changes, of_collations, of_compounds, of_joins, of_positions, of_subqueries;
+extern const std::span<const SqliteBug> of_changes, of_collations, of_compounds, of_effects, of_joins, of_positions,
+    of_subqueries;
 
 }  // namespace ddb::sql::bugs

@@ -40,9 +40,46 @@ bool is_returned_null_test(const BugSite& at) { return returned_from(at) != null
 
 /// nullptr: the node is no such column.
 const Column* returned_column(const BugSite& at) {
+  // It is never destroyed, because programs run statements while they end.
+  static const auto* const rowid =
+      new Column{.name = {}, .type = {}, .affinity = Affinity::integer, .default_sql = {}, .missing = {}};
   const SyntaxNode* const target = returned_from(at);
-  return target != nullptr && !is_tested_for_null(at) ? at.declared.find(*target, at.s.name(at.node.token)) : nullptr;
+  if (target == nullptr || is_tested_for_null(at) || at.declared.of(*target).empty()) return nullptr;
+  const Column* const column = at.declared.find(*target, at.s.name(at.node.token));
+  return column == nullptr && at.s.is_any(at.node.token, {"rowid", "_rowid_", "oid"}) ? rowid : column;
 }
+
+/// The outermost expression that has the affinity of the node.
+BugSite with_same_affinity(const BugSite& at) {
+  const SyntaxNode& user = at.user();
+  const bool is_field = user.is(NodeKind::row) && !(user.parent->is(NodeKind::in) && &user != user.parent->children.front());
+  return user.is(NodeKind::collate) || is_field ? with_same_affinity(at.beside(user)) : at;
+}
+
+bool is_whole_result(const BugSite& at) { return at.user().is(NodeKind::result) && at.enclosing(NodeKind::select) == nullptr; }
+
+/// The result of a subquery may be compared further out.
+bool affinity_counts(const BugSite& at) {
+  const BugSite whole = with_same_affinity(at);
+  return whole.user().is(NodeKind::result) ? at.enclosing(NodeKind::select) != nullptr : whole.is_compared();
+}
+
+bool only_collation_counts(const BugSite& at) {
+  const SyntaxNode& user = at.user();
+  if (user.is(NodeKind::call)) return at.calls(user, {"nullif", "min", "max"});
+  const bool passes_on = user.is(NodeKind::cast) || (user.is(NodeKind::unary) && at.s.symbol(user.token, "+"));
+  return passes_on && at.beside(user).is_compared();
+}
+
+/// CASE and BETWEEN keep their subject in a register, which loses its affinity.
+bool is_subject(const BugSite& at) {
+  const BugSite whole = with_same_affinity(at);
+  const SyntaxNode& user = whole.user();
+  return (user.is(NodeKind::cases) || user.is(NodeKind::between)) && whole.is_compared() &&
+         at.node.span.last <= user[0].span.last;
+}
+
+bool is_returned_subject(const BugSite& at) { return returned_column(at) != nullptr && is_subject(at); }
 
 bool is_real(const Column& column) { return column.affinity == Affinity::real; }
 
@@ -50,22 +87,21 @@ bool is_returned_as_first_column(const BugSite& at) {
   const Column* const own = returned_column(at);
   if (own == nullptr) return false;
   const Column& first = at.declared.of(*returned_from(at)).front();
-  if (at.user().is(NodeKind::result)) return is_real(first) && !is_real(*own);
-  // CASE and BETWEEN keep their subject in a register, which loses even the borrowed affinity.
-  return at.is_compared() &&
-         (!compare_alike(*own, first) || at.user().is(NodeKind::cases) || at.s.is(at.user().token, "BETWEEN"));
+  const bool becomes_real = at.user().is(NodeKind::result) && is_real(first) && !is_real(*own);
+  if (becomes_real || is_subject(at)) return true;
+  if (affinity_counts(at)) return !compare_alike(*own, first);
+  return only_collation_counts(at) && own->collation != first.collation && !is_real(*own);
 }
 
 void restate_declaration(const BugSite& at, Edits& edits) {
-  if (at.user().is(NodeKind::result)) return hide_declaration(at, edits);
+  if (is_whole_result(at)) return hide_declaration(at, edits);
   compare_as(at, *returned_column(at), edits);
 }
 
 /// A REAL that is whole is stored as an integer, and would be returned so.
 bool is_returned_real(const BugSite& at) {
   const Column* const own = at.is_translated ? nullptr : returned_column(at);
-  return own != nullptr && is_real(*own) && at.enclosing(NodeKind::select) == nullptr &&
-         (at.user().is(NodeKind::result) || !at.is_compared());
+  return own != nullptr && is_real(*own) && at.enclosing(NodeKind::select) == nullptr && !affinity_counts(at);
 }
 
 bool is_real_in_returned_expression(const BugSite& at) { return is_returned_real(at) && !at.user().is(NodeKind::result); }
@@ -188,6 +224,7 @@ constexpr SqliteBug table_of_changes[] = {
     {"NOT NULL holds for no row", 40, 46, 0, NodeKind::column, is_null_test_beside_aggregate, hide_declaration},
     {"RETURNING borrows NOT NULL", 40, 45, 0, NodeKind::column, is_returned_null_test, hide_declaration},
     {"RETURNING borrows a type", 40, 45, 0, NodeKind::column, is_returned_as_first_column, restate_declaration},
+    {"RETURNING borrows a type", 45, 54, 0, NodeKind::column, is_returned_subject, restate_declaration},
     {"RETURNING * borrows REAL", 40, 45, 0, NodeKind::star, returns_all_with_real, list_columns},
     {"RETURNING shows a whole REAL as an integer", 40, 45, 0, NodeKind::column, is_returned_real, return_as_real},
     {"RETURNING shows a whole REAL as an integer", 45, any_minor, 0, NodeKind::column, is_real_in_returned_expression,

@@ -24,8 +24,8 @@ constexpr SqliteBug bugs_of_any_form[] = {
 /// The remedies for one node apply in this order.
 std::vector<SqliteBug> all_sqlite_bugs() {
   std::vector<SqliteBug> all{std::begin(bugs_of_any_form), std::end(bugs_of_any_form)};
-  for (const auto table :
-       {bugs::of_changes, bugs::of_compounds, bugs::of_joins, bugs::of_subqueries, bugs::of_positions, bugs::of_collations})
+  for (const auto table : {bugs::of_changes, bugs::of_compounds, bugs::of_joins, bugs::of_subqueries, bugs::of_positions,
+                           bugs::of_collations, bugs::of_effects})
     all.insert(all.end(), table.begin(), table.end());
   return all;
 }

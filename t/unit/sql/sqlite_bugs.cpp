@@ -95,6 +95,10 @@ std::vector<BugCase> bug_cases() {
       {"RETURNING borrows a type",
        "INSERT INTO kept VALUES (1, 4) RETURNING CASE n WHEN '4' THEN 1 END, n BETWEEN '3' AND '5', n NOT BETWEEN '3' AND '5'",
        "1|1|0", "CREATE @ TABLE kept (id INT, n INT)"},
+      {"RETURNING borrows a type",
+       "INSERT INTO kept VALUES ('a', 4, 'b') RETURNING n COLLATE NOCASE BETWEEN '3' AND '5', rowid BETWEEN '0' AND '2', "
+       "(n, 1) = ('4', 1), '4' IN (SELECT n), (SELECT n) = '4', +word = 'B', nullif(word, 'B') IS NULL",
+       "1|1|1|1|1|1|1", "CREATE @ TABLE kept (code, n INT, word TEXT COLLATE NOCASE)"},
       {"RETURNING * borrows REAL", "INSERT INTO kept VALUES (1, 9007199254740993) RETURNING *", "1.0|9007199254740993",
        "CREATE @ TABLE kept (share REAL, n INT)"},
       {"a merged column has no type", "SELECT id FROM pot FULL JOIN lid USING (id) WHERE id = '7'", "7"},
@@ -186,6 +190,19 @@ std::vector<BugCase> bug_cases() {
   };
 }
 
+/// Behind the rows of each stands the number of its calls.
+std::vector<BugCase> effect_cases() {
+  return {
+      {"an unused result is not computed", "SELECT count(*) FROM (SELECT nextval('s') FROM pot LIMIT 2)", "2 2"},
+      {"a pushed-down subquery runs twice", "SELECT id FROM (SELECT DISTINCT id FROM pot) WHERE id = (SELECT nextval('s'))",
+       "1 1"},
+      {"EXISTS as a join runs for each row", "SELECT id FROM pot WHERE EXISTS (SELECT 1 FROM lid WHERE nextval('s'))", "1 2 3 1"},
+      {"a subquery is computed last", "SELECT id FROM pot WHERE (SELECT pot.id) < 3 OR nextval('s') > 1", "1 2 1"},
+      {"a subquery is computed last", "SELECT CASE WHEN (SELECT pot.id) > 2 AND(nextval('s')) THEN 1 ELSE 0 END FROM pot",
+       "0 0 1 1"},
+  };
+}
+
 /// The rows of the script, with spaces between them.
 std::string rows_in_a_line(sql::Session& session, std::string script, std::string_view temp = "") {
   for (size_t at = script.find('@'); at != script.npos; at = script.find('@')) script.replace(at, 1, temp);
@@ -197,7 +214,8 @@ std::string rows_in_a_line(sql::Session& session, std::string script, std::strin
 }  // namespace
 
 TEST_CASE("SQLite's bugs: each has a case") {
-  const std::vector<BugCase> cases = bug_cases();
+  std::vector<BugCase> cases = bug_cases();
+  std::ranges::move(effect_cases(), std::back_inserter(cases));
   for (const std::string_view bug : sql::known_sqlite_bugs())
     CHECK_MESSAGE(std::ranges::count(cases, bug, &BugCase::bug) > 0, std::string{bug});
 }
@@ -218,6 +236,18 @@ TEST_CASE("SQLite's bugs reach no statement, view or trigger, of stored or tempo
                              "INSERT INTO fired VALUES (1); SELECT * FROM found; DROP TRIGGER t",
                              one.query)) == one.rows);
       CHECK(rows("CREATE @ VIEW v AS " + one.query + "; SELECT * FROM v") == one.rows);
+    }
+  }
+}
+
+TEST_CASE("SQLite's bugs: calls with effects run as often as with 3.40, in statements and views") {
+  for (const BugCase& one : effect_cases()) {
+    for (const std::string& query : {one.query, "CREATE VIEW v AS " + one.query + "; SELECT * FROM v"}) {
+      INFO(query);
+      test::Database db;
+      const auto session = db.session();
+      CHECK(rows_in_a_line(*session, std::string{bug_tables} + "CREATE TABLE s (n INTEGER PRIMARY KEY AUTOINCREMENT)") == "");
+      CHECK(rows_in_a_line(*session, query + "; SELECT nextval('s') - 1") == one.rows);
     }
   }
 }

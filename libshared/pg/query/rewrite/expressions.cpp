@@ -133,6 +133,12 @@ Value rewrite_comparison(const Rewriter& rewriter, Operator symbol, Value& left,
   return completed(std::move(out));
 }
 
+[[gnu::noinline]] Value rewrite_in_turn(Rewriter& rewriter, const Value& bound, bool tested) {
+  return with_operands_in_turn(rewriter, rewritten_operands(rewriter, bound), [&](std::vector<Value> operands) {
+    return with_operands_rewritten(rewriter, bound, std::move(operands), tested);
+  });
+}
+
 /// Passes on what only the binder knows.
 void keep_meaning(Value& value, const Value& bound) {
   if (bound.kind.fields) value.kind.fields = bound.kind.fields;
@@ -146,7 +152,9 @@ Value rewrite_inner_node(Rewriter& rewriter, const Value& bound, bool tested) {
   Value out = is_logic(bound)          ? rewrite_logic(rewriter, bound, tested)
               : bound.op == Op::choice ? rewrite_case(rewriter, bound)
               : bound.op == Op::let    ? rewrite_let(rewriter, bound)
-                                       : with_operands_rewritten(rewriter, bound, rewritten_operands(rewriter, bound), tested);
+              : needs_operands_in_turn(bound, tested)
+                  ? rewrite_in_turn(rewriter, bound, tested)
+                  : with_operands_rewritten(rewriter, bound, rewritten_operands(rewriter, bound), tested);
   keep_meaning(out, bound);
   return out;
 }

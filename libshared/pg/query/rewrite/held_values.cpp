@@ -1,7 +1,10 @@
 #include "pg/query/rewrite/held_values.hpp"
 
+#include <ranges>
+
 #include "pg/query/rewrite/forms.hpp"
 #include "pg/query/tree/build.hpp"
+#include "pg/query/tree/correlation.hpp"
 #include "pg/query/tree/functions.hpp"
 
 namespace ddb::pg::queries {
@@ -26,6 +29,30 @@ Value once(Rewriter& rewriter, const Value& value, const std::function<Value(con
   });
   Value out = with_held(slot, computed, once(rewriter, rest, body));
   --rewriter.held;
+  return out;
+}
+
+bool needs_operands_in_turn(const Value& bound, bool tested) {
+  if (bound.effects.volatility != Volatility::effects || !bound.has(Trait::subquery) || bound.operands.size() < 2) return false;
+  const auto is_operator = [](std::string_view name) { return name.find_first_of("+-*/%<>=&|") != name.npos; };
+  if (bound.op == Op::function) return is_operator(bound.signature->name);
+  if (bound.op != Op::comparison && bound.op != Op::within) return false;
+  // An index may look such a value up, as in PostgreSQL.
+  const auto is_key = [&](size_t i) { return bound.operands[i].op == Op::column && !is_correlated(bound.operands[1 - i]); };
+  return !tested || !(is_key(0) || is_key(1));
+}
+
+Value with_operands_in_turn(Rewriter& rewriter, std::vector<Value> operands,
+                            const std::function<Value(std::vector<Value>)>& body) {
+  std::vector<std::pair<int32_t, Value>> computed;
+  for (Value& operand : std::span{operands}.first(2)) {
+    // SQLite compares rows in turn. A dynamic value would lose its affinity.
+    if (operand.is_row() || operand.type() == dynamic || !(operand.varies() || operand.has(Trait::subquery))) continue;
+    const auto& [slot, value] = computed.emplace_back(-++rewriter.held, checked(std::move(operand)));
+    operand = call("pg_held", value.kind, {slot});
+  }
+  Value out = body(std::move(operands));
+  for (const auto& [slot, value] : std::views::reverse(computed)) out = with_held(slot, value, std::move(out)), --rewriter.held;
   return out;
 }
 
