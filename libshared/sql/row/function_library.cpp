@@ -34,12 +34,31 @@ bool is_about_limit(const Error& error) {
   return error.cause == Cause::syntax && (equal_nocase(error.about().name, "ORDER") || equal_nocase(error.about().name, "LIMIT"));
 }
 
+/// From 3.44 on, SQLite compiles the generated columns of a new table while the statement runs, which cannot be repeated.
+void add_collations_of_table(sqlite3* db, std::string_view sql) {
+  if (sqlite3_libversion_number() < 3'044'000) return;
+  Lexer lexer{sql};
+  const auto next_word = [&] {
+    const Token token = lexer.next();
+    return sql.substr(token.offset, token.size);
+  };
+  if (const std::string_view verb = next_word(); !equal_nocase(verb, "CREATE") && !equal_nocase(verb, "ALTER")) return;
+  if (!equal_nocase(next_word(), "TABLE") && !equal_nocase(next_word(), "TABLE")) return;  // perhaps behind TEMP
+  for (std::string_view word = next_word(); !word.empty() && word != ";"; word = next_word()) {
+    if (!equal_nocase(word, "COLLATE")) continue;
+    sqlite3_stmt* probe = nullptr;
+    (void)prepare_with_library(db, "SELECT '' < '' COLLATE " + quote_name(unquote(next_word())), 0, &probe);
+    sqlite3_finalize(probe);
+  }
+}
+
 }  // namespace
 
 void use_function_library(FunctionLibrary library) { library_in_use = library; }
 
 int prepare_with_library(sqlite3* db, std::string_view sql, unsigned flags, sqlite3_stmt** statement, const char** tail) {
   if (is_nested_too_deeply(sql)) return prepare_with_library(db, failing_query("parser stack overflow"), flags, statement);
+  add_collations_of_table(db, sql);
   for (Error last;;) {
     const int code = sqlite3_prepare_v3(db, sql.data(), static_cast<int>(sql.size()), flags, statement, tail);
     if (code == SQLITE_OK) return code;
