@@ -114,7 +114,9 @@ int sqlite3_stmt_isexplain(sqlite3_stmt* stmt) {
   const Statement* const statement = Connection::find(stmt);
   if (statement == nullptr) return own.sqlite3_stmt_isexplain(stmt);
   if (statement->about.kind != sql::StatementKind::explain) return 0;
-  return sql::parse_statement(statement->sql).head.explains_plan ? 2 : 1;
+  const sql::ParsedStatement s = sql::parse_statement(statement->sql);
+  // A shell takes 1 for a listing of opcodes, and would cut the table of EXPLAIN ROUTE to its eight columns.
+  return s.head.explains_plan ? 2 : s.is(1, "ROUTE") ? 0 : 1;
 }
 
 /// The SELECT has a number where the program has a bare question mark.
