@@ -109,7 +109,7 @@ FUZZERS    := $(addprefix $(BUILD)/fuzz-,$(filter-out main,$(patsubst t/fuzz/%.c
 UNIT_DIRS  := $(sort $(patsubst t/unit/%/,%,$(dir $(wildcard t/unit/*/*.cpp))))
 BINS       := $(addprefix $(BIN)/,$(TOOLS)) $(if $(filter build,$(BUILD)),,$(addprefix $(BIN)/,$(notdir $(wildcard scripts/ddb-*))))
 
-.PHONY: all tuned tests check quick lint sim fuzz san install uninstall clean rewrite sqlite html dist FORCE
+.PHONY: all tuned tests check quick lint sim fuzz san install uninstall clean rewrite sqlite newer html dist FORCE
 .SECONDARY:
 
 all: $(BINS)
@@ -117,7 +117,7 @@ all: $(BINS)
 CHECKERS := $(addprefix $(BUILD)/unit-,$(UNIT_DIRS)) $(BUILD)/sim $(BUILD)/sim-sql $(FUZZERS)
 
 # Forty programs: gold links them in half of the time.
-$(CHECKERS): LIBS += $(if $(shell command -v ld.gold 2>/dev/null),-fuse-ld=gold)
+$(CHECKERS) build/newer/unit-sql build/newer/unit-pg: LIBS += $(if $(shell command -v ld.gold 2>/dev/null),-fuse-ld=gold)
 
 tests: all $(CHECKERS)
 
@@ -250,6 +250,24 @@ $(PINNED_SQLITE): scripts/fetch-sqlite
 
 sqlite: all $(PINNED_SQLITE)
 	$(Q)install -m 644 $(PINNED_SQLITE) build/lib
+
+NEWER_GRAMMAR := build/grammar/lib/libpg_query.a
+$(NEWER_GRAMMAR): scripts/fetch-grammar
+	$(call say,FETCH,$@) scripts/fetch-grammar build/grammar
+
+# The gateway and the unit tests of SQL, linked again with that SQLite and that grammar as far as they have been fetched. Tests take them
+# with BUILD=build/newer.
+NEWER := $(addprefix build/newer/,bin/ddb-route unit-sql unit-pg)
+newer: all $(NEWER)
+	$(Q)for program in bin/ddb-* scripts/ddb-*; do [ -e build/newer/bin/$${program#*/} ] || ln -s ../../../$$program build/newer/bin; done
+
+build/newer/bin/ddb-route: $(call objects,tools/ddb-route) $(IN_PROGRAMS)
+build/newer/unit-sql: $(call layers,$(needs_sql)) $(call objects,t/unit t/unit/sql)
+build/newer/unit-pg: $(call layers,$(needs_pg)) $(call objects,t/unit t/unit/pg)
+$(NEWER): $(wildcard $(NEWER_GRAMMAR))
+	@mkdir -p $(@D)
+	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -o $@ $(filter-out $(NEWER_GRAMMAR),$^) -Wl,-rpath,$(CURDIR)/$(dir $(PINNED_SQLITE)) \
+	  $(patsubst -lpg_query,$(or $(filter $(NEWER_GRAMMAR),$^),-lpg_query),$(if $(filter %/ddb-route,$@),$(PROGRAM_LIBS),$(LIBS)))
 
 $(BUILD)/bin/ddb-%: scripts/ddb-%
 	@mkdir -p $(@D)
