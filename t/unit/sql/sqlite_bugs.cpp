@@ -7,6 +7,7 @@
 
 #include <algorithm>
 
+#include "sql/numbering/sequence.hpp"
 #include "unit/sql/database.hpp"
 
 using namespace ddb;
@@ -246,7 +247,7 @@ TEST_CASE("SQLite's bugs: calls with effects run as often as with 3.40, in state
       INFO(query);
       test::Database db;
       const auto session = db.session();
-      CHECK(rows_in_a_line(*session, std::string{bug_tables} + "CREATE TABLE s (n INTEGER PRIMARY KEY AUTOINCREMENT)") == "");
+      CHECK(rows_in_a_line(*session, std::string{bug_tables} + sql::Sequence{}.create_text("s")) == "");
       CHECK(rows_in_a_line(*session, query + "; SELECT nextval('s') - 1") == one.rows);
     }
   }
