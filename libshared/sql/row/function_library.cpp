@@ -8,6 +8,7 @@
 
 #include "sql/parse/head.hpp"
 #include "sql/parse/sqlite_error.hpp"
+#include "sql/parse/table_collations.hpp"
 #include "sql/row/limited_change.hpp"
 #include "sql/row/prepare_hook.hpp"
 #include "sql/row/program_collations.hpp"
@@ -37,17 +38,9 @@ bool is_about_limit(const Error& error) {
 /// From 3.44 on, SQLite compiles the generated columns of a new table while the statement runs, which cannot be repeated.
 void add_collations_of_table(sqlite3* db, std::string_view sql) {
   if (sqlite3_libversion_number() < 3'044'000) return;
-  Lexer lexer{sql};
-  const auto next_word = [&] {
-    const Token token = lexer.next();
-    return sql.substr(token.offset, token.size);
-  };
-  if (const std::string_view verb = next_word(); !equal_nocase(verb, "CREATE") && !equal_nocase(verb, "ALTER")) return;
-  if (!equal_nocase(next_word(), "TABLE") && !equal_nocase(next_word(), "TABLE")) return;  // perhaps behind TEMP
-  for (std::string_view word = next_word(); !word.empty() && word != ";"; word = next_word()) {
-    if (!equal_nocase(word, "COLLATE")) continue;
+  for (const std::string& name : table_collations(sql)) {
     sqlite3_stmt* probe = nullptr;
-    (void)prepare_with_library(db, "SELECT '' < '' COLLATE " + quote_name(unquote(next_word())), 0, &probe);
+    (void)prepare_with_library(db, "SELECT '' < '' COLLATE " + quote_name(name), 0, &probe);
     sqlite3_finalize(probe);
   }
 }
