@@ -22,7 +22,7 @@ crashes() {
 # survives SQL ANSWER PUSHDOWN: a new gateway has the answer, and one node has died of it.
 survives() {
 	before=$(crashes) && ddb-route --timeout 60s --no-header -c "$1" >got 2>err && cat got err && test "$(cat got)" = "$2" &&
-		grep "with pushdown, which is suspended for 30s" err && test "$(crashes)" = $((before + 1)) &&
+		! grep pushdown err && test "$(crashes)" = $((before + 1)) &&
 		test_within 30 find_dead_node &&
 		grep event=crashed "$cluster/$dead/log" | tail -n 1 | grep "signal=SIGSEGV .* request=read range=[0-9]* pushdown=$3$" &&
 		restart_fragile

@@ -27,7 +27,7 @@ ClusterClient::ClusterClient(net::Loop& loop, const ClusterOptions& options)
   router_.on_suspension([this](const std::string& address, RangeId range, Duration length) {
     const std::string text = fmt::format("the node at {} was lost under a read of range {} with pushdown, which is suspended for {}",
                                          address, range.value, brief_time(length));
-    if (options_.warning) options_.warning(text);
+    if (options_.is_server && options_.warning) options_.warning(text);  // a script is to notice nothing of an ordinary kill
     report_event(oracle_, address, {0, "pushdown_suspended", text}, [](const Result<void>&) {});
   });
 }

@@ -14,9 +14,9 @@ struct ClusterOptions {
   Duration attempt_timeout = std::chrono::milliseconds{1500};  // then another process is asked
   std::function<void(const std::string& line)> warning = {};   // see OracleClientOptions
   std::string locality{};                                      // see RouterOptions
-  // K10: row locks outlast their connection. For servers: the locks of a tool or a program are to end at once when it is killed.
+  // K10: a server's row locks outlast their connection, but those of a tool or a program are to end at once when it is killed.
   // Only servers send riders, too (P18): a program may end, or stop its loop, right after a commit.
-  bool leases_locks = false;
+  bool is_server = false;
 };
 
 class ClusterClient {

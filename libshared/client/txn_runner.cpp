@@ -70,7 +70,7 @@ proto::Urgency urgency_of(const txn::Send& wanted, bool has_company) {
 txn::Options with_ranges(txn::Options options, ClusterClient& cluster) {
   options.ranges = &cluster.ranges().map();
   options.cache = &cluster.read_cache();
-  options.leases_locks = options.sends_riders = cluster.options().leases_locks;
+  options.leases_locks = options.sends_riders = cluster.options().is_server;
   return options;
 }
 

@@ -573,7 +573,7 @@ Result<void> serve(server::Cluster& cluster, const ServeOptions& options, cli::L
   jobs::Scheduler upkeep{cluster.loop(), cluster.options(), log, {.copies_schemas = false}};
   if (options.runs_jobs) upkeep.repeat(jobs_interval);
   client::ClusterOptions serving = cluster.options();
-  serving.leases_locks = true;
+  serving.is_server = true;
   Daemon daemon{cluster.loop(), serving, options, log};
   auto served = cli::report_crashes(log, [&] { return daemon.run(); });
   upkeep.stop();
