@@ -501,8 +501,9 @@ void Coordinator::next_statement(bool again) {
   const Timestamp read_ts = now_since_.value_or(read_ts_);
   again ? statements_.repeat() : statements_.end(read_ts);
   again ? checks_.repeat_statement() : checks_.end_statement(read_ts);
-  if (!again && reads_under_locks_) proofs_.note_reads(spans_.spans(), read_ts);
-  if (!again) reads_under_locks_ = proofs_.has_locks() || has_unprovable_lock_;
+  const bool has_locks = proofs_.has_locks() || has_unprovable_lock_;  // K21: also those that this statement has taken
+  if (!again && (reads_under_locks_ || (has_locks && DDB_KEEPS("K21.first")))) proofs_.note_reads(spans_.spans(), read_ts);
+  if (!again) reads_under_locks_ = has_locks;
   latest_read_ = std::max(latest_read_, read_ts);
   spans_ = SpanSet{options_.read_spans_max};
   has_read_ = false;

@@ -3,6 +3,7 @@
 Usage: lost.py DSN STRIDE COMMAND
 
 COMMAND makes the cluster lose its locks. Only every STRIDE-th pair runs. Prints the pairs that do not end with one booking.
+The statements of FIRST_STATEMENTS follow.
 """
 
 import itertools
@@ -25,6 +26,20 @@ LOCKS = {
 ROLES = list(itertools.product(["READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"], LOCKS))
 SESSIONS_MAX = 80
 
+# The statement that takes a transaction's first lock, what a rival does once that is lost, and whether the holder must fail.
+UNLINKED = "id = {0} AND NOT EXISTS (SELECT FROM link WHERE page = {0})"
+LINK = "SELECT FROM page WHERE id = {0} FOR UPDATE; INSERT INTO link VALUES ({0})"
+RENAME = "UPDATE page SET slug = 'new{0}' WHERE id = {0}"
+FIRST_STATEMENTS = [
+    ("SELECT FROM page WHERE id = {0} FOR KEY SHARE", "UPDATE page SET n = 1 WHERE id = {0}", False),
+    ("SELECT FROM page WHERE id = {0} FOR KEY SHARE", RENAME, True),
+    ("SELECT slug FROM page WHERE id = {0} FOR KEY SHARE", RENAME, True),
+    ("SELECT FROM page WHERE id BETWEEN {0} AND {0} FOR KEY SHARE", RENAME, True),
+    ("SELECT FROM page WHERE id = {0} FOR KEY SHARE NOWAIT", RENAME, True),
+    (f"UPDATE page SET n = n + 1 WHERE {UNLINKED} RETURNING id", LINK, True),
+    (f"DELETE FROM page WHERE {UNLINKED} RETURNING id", LINK, True),
+]
+
 
 def connect() -> psycopg2.extensions.cursor:
     connection = psycopg2.connect(sys.argv[1])
@@ -38,6 +53,30 @@ def book(session: psycopg2.extensions.cursor, role: tuple[str, str], seat: int, 
     session.execute(f"SELECT count(*) FROM booking WHERE seat = {seat}")
     if session.fetchone() == (0,):
         session.execute(f"INSERT INTO booking VALUES ({seat}, {who})")
+
+
+def first_statements(rival: psycopg2.extensions.cursor) -> int:
+    """Returns how many holders commit, though only their first statement has read what the rival changes after the loss."""
+    rival.execute("CREATE TABLE page (id int PRIMARY KEY, slug text UNIQUE, n int); CREATE TABLE link (page int)")
+    rival.execute(f"INSERT INTO page SELECT i, 'old' || i, 0 FROM generate_series(0, {len(FIRST_STATEMENTS)}) i")
+    holders = [connect() for _ in FIRST_STATEMENTS]
+    for page, (holder, (lock, _, _)) in enumerate(zip(holders, FIRST_STATEMENTS)):
+        holder.execute("BEGIN ISOLATION LEVEL READ COMMITTED")
+        holder.execute(lock.format(page))
+    subprocess.run(sys.argv[3], shell=True, check=True)
+    wrong = 0
+    for page, (holder, (lock, change, fails)) in enumerate(zip(holders, FIRST_STATEMENTS)):
+        rival.execute(change.format(page))
+        try:
+            holder.execute(f"INSERT INTO link VALUES ({page})")
+            holder.execute("COMMIT")
+            has_failed = False
+        except psycopg2.errors.SerializationFailure:
+            has_failed = True
+        if has_failed != fails:
+            print(f"{'fails' if has_failed else 'commits'}: {lock} beside {change}")
+            wrong += 1
+    return wrong
 
 
 def main() -> int:
@@ -66,7 +105,7 @@ def main() -> int:
     for seat in wrong:
         print(f"{bookings.get(seat, 0)} bookings: {pairs[seat]}")
     print(f"{len(wrong)} of {len(pairs)} pairs are wrong")
-    return 1 if wrong else 0
+    return 1 if first_statements(rival) or wrong else 0
 
 
 sys.exit(main())

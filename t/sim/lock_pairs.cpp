@@ -2,11 +2,19 @@
 
 #include <array>
 
+#include "env/span.hpp"
 #include "range/lock_floors.hpp"
 
 namespace sim {
 
 namespace {
+
+/// How a transaction learns of the other's booking.
+enum class Look : uint8_t {
+  later,           // by another statement
+  with_lock,       // by the statement that takes the lock
+  at_unique_cells  // by the seat itself, whose key the other changes
+};
 
 /// A way to lock a row, with the calls that SQL makes for it.
 struct LockKind {
@@ -14,18 +22,28 @@ struct LockKind {
   ddb::env::LockMode mode;
   bool is_kept;
   bool writes_row;
+  Look look = Look::later;
 };
 
-constexpr std::array<LockKind, 7> lock_kinds{
+constexpr std::array<LockKind, 9> lock_kinds{
     {{"FOR KEY SHARE or a reference", ddb::env::LockMode::key_share, false, false},
      {"FOR SHARE", ddb::env::LockMode::share, true, false},
      {"FOR NO KEY UPDATE", ddb::env::LockMode::no_key_update, true, false},
      {"FOR UPDATE", ddb::env::LockMode::update, true, false},
      {"UPDATE", ddb::env::LockMode::no_key_update, false, true},
      {"UPDATE that leaves the row alone", ddb::env::LockMode::no_key_update, false, false},
-     {"FOR UPDATE and UPDATE", ddb::env::LockMode::update, true, true}}};
+     {"FOR UPDATE and UPDATE", ddb::env::LockMode::update, true, true},
+     {"UPDATE with a subquery", ddb::env::LockMode::no_key_update, false, false, Look::with_lock},
+     {"FOR KEY SHARE of a unique key", ddb::env::LockMode::key_share, false, false, Look::at_unique_cells}}};
 constexpr std::array level_names{"serializable", "snapshot isolation", "read committed"};  // by env::Isolation
 constexpr size_t lock_roles = lock_kinds.size() * level_names.size();
+
+bool meet(const LockKind& a, const LockKind& b) {
+  const auto can_see = [](const LockKind& one, const LockKind& other) {
+    return one.look != Look::at_unique_cells || other.writes_row;
+  };
+  return ddb::range::modes_conflict(a.mode, b.mode) && can_see(a, b) && can_see(b, a);
+}
 
 class LockPairClient final : public Loop {
  public:
@@ -53,7 +71,7 @@ class LockPairClient final : public Loop {
     do {
       const size_t pair = next_pair_++;
       sides_ = {side_of(client(), pair % lock_roles, 'a'), side_of(*second_, pair / lock_roles % lock_roles, 'b')};
-    } while (!ddb::range::modes_conflict(sides_[0].kind->mode, sides_[1].kind->mode));
+    } while (!meet(*sides_[0].kind, *sides_[1].kind));
     lock(sides_[0]);
     pause([this] { lock(sides_[1]); });
   }
@@ -83,14 +101,21 @@ class LockPairClient final : public Loop {
       if (side.kind->is_kept) side.client->coordinator().keep({&seat_, 1}, side.kind->mode > ddb::env::LockMode::share);
       // As in PostgreSQL, a snapshot may be older than a commit that precedes the lock.
       side.may_miss_other = side.client->isolation() == ddb::env::Isolation::snapshot && other(side).is_committing;
+      if (side.kind->look == Look::at_unique_cells) {
+        side.client->coordinator().note_read(ddb::env::with_cells(ddb::env::point_span(seat_), ddb::env::least_cells));
+        side.has_seen_other = seat->front() == other(side).booking;
+        return pause([this, &side] { book(side); });
+      }
       side.client->read_in_parallel([&](const ddb::txn::ReadRunner& runner) { look(side, runner); });
     });
   }
 
   /// Not by Client::read(), which may lock the key.
   void look(Side& side, const ddb::txn::ReadRunner& runner) {
-    runner.coordinator.next_statement(false);
-    if (world().chance(0.5)) runner.coordinator.choose_snapshot(ddb::env::Snapshot::reused);
+    if (side.kind->look == Look::later) {
+      runner.coordinator.next_statement(false);
+      if (world().chance(0.5)) runner.coordinator.choose_snapshot(ddb::env::Snapshot::reused);
+    }
     const ddb::Bytes& key = other(side).booking;
     ddb::proto::ReadRequest request;
     request.keys = {key};

@@ -62,6 +62,16 @@ Result<std::vector<std::optional<Bytes>>> one(Result<std::optional<Bytes>> value
   return std::vector{*std::move(value)};
 }
 
+/// K21: the cells that FOR KEY SHARE keeps as they are: those of the keys that a reference could name.
+env::Cells cells_of_unique_keys(const Table& table) {
+  env::Cells cells = env::least_cells;
+  for (const Index& index : table.indexes) {
+    if (!index.unique || index.has_expressions()) continue;
+    for (const KeyColumn& part : index.columns) cells |= env::cell_bit(part.column);
+  }
+  return cells;
+}
+
 /// Adds up the beginning of all pieces by one batch, and leaves in `pieces` what is still to be read.
 Result<void> add_first_pages(Reader& reader, std::vector<KeyPiece>& pieces, TotalsRead& totals) {
   env::BatchRequest request{.spans = {}, .rows_max = totals_page, .select = totals.select};
@@ -353,6 +363,11 @@ Result<void> ReadCursor::lock_page() {
     rows.push_back(*std::move(key));
   }
   if (auto locked = reader().lock(rows, context_.locks); !locked) return locked;
+  if (context_.locks == env::LockMode::key_share) {
+    const env::Cells cells = cells_of_unique_keys(table());
+    for (const Bytes& row : rows)
+      if (!reader().knows(row)) reader().note_read(env::with_cells(env::point_span(row), cells));
+  }
   if (auto added = add_second_keys(reader(), table(), rows); !added) return added;
   if (context_.locks > env::LockMode::key_share) reader().keep(rows, context_.locks > env::LockMode::share);
   return {};

@@ -32,6 +32,16 @@ TEST_CASE("K21: at every level a commit names the locks that its writes do not p
   }
 }
 
+TEST_CASE("K21: the reads of the statement that takes the first lock are guarded") {
+  World world{{.isolation = env::Isolation::read_committed}};
+  world.read("subquery", 10);
+  world.coordinator.lock({"k"}, env::LockMode::no_key_update, true);
+  world.sent();
+  world.reply(values({"row"}));
+  CHECK(world.read_done());
+  CHECK(commit_of_k(world).proofs == std::vector<proto::LockProof>{{"k", env::LockMode::no_key_update, Timestamp{10}}});
+}
+
 TEST_CASE("K23: after a lost lock the commit validates what was read under it") {
   World world{{.isolation = env::Isolation::read_committed}};
   world.read("before", 5);
