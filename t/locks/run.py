@@ -16,6 +16,7 @@ run before each. A line is "SESSION: SQL => ANSWER":
 {A} is the process id of A. A title that ends in "[LEVEL]" is only run at that isolation level. Prints what differs.
 """
 
+import io
 import re
 import sys
 import time
@@ -54,6 +55,9 @@ class Session:
             return " ".join(notice.split()[1] for notice in self.connection.notices) or "nothing"
         try:
             with self.connection.cursor() as cursor:
+                if sql.startswith("COPY"):
+                    cursor.copy_expert(sql, copied := io.StringIO())
+                    return " ".join(copied.getvalue().split())
                 cursor.execute(sql)
                 if cursor.description is None:
                     return str(cursor.statusmessage)

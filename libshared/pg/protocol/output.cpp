@@ -29,7 +29,10 @@ void Output::tell(Report report) {
   for (std::string* const text :
        {&report.message, &report.hint, &report.detail, &report.schema, &report.table, &report.column, &report.constraint})
     if (!encoding.is_utf8()) *text = encoding.shown(*text);
+  const size_t begin = out_.size();
   put_report(out_, report);
+  const sql::ValueView message = codec::BlobView{BytesView{out_}.substr(begin)};
+  if (copy_ != nullptr) (void)copy_->row({&message, 1});
 }
 
 void Output::tell_columns(std::span<const Field> fields) {

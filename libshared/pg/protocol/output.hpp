@@ -26,6 +26,7 @@ class Output final : public Notices {
   uint64_t flushes() const { return flushes_; }
   size_t mark() const override { return sent_bytes_ + out_.size(); }
   void take_back(size_t mark) override { out_.resize(std::min(mark - std::min(mark, sent_bytes_), out_.size())); }
+  void copy_to(sql::RowSink* sink) override { copy_ = sink; }
 
   bool is_heard(Severity severity) const override;
   /// In the client's encoding.
@@ -48,6 +49,7 @@ class Output final : public Notices {
   bool gone_ = false;  // the client
   bool leaves_ = false;
   bool over_ = false;
+  sql::RowSink* copy_ = nullptr;
 };
 
 }  // namespace ddb::pg

@@ -20,6 +20,7 @@ SqlResult<Portal*> Portals::find(const std::string& name) {
 }
 
 SqlResult<Portal*> Portals::adopt(const std::string& name, const routines::OpenCursor& cursor) {
+  connection_->note_effect();  // K13: a replay would not compare these rows
   Portal portal{.statement = Statement::of_sql(cursor.statement->sql(), *cursor.rows.columns), .started = true};
   std::vector<sql::ColumnInfo> columns;
   for (const NamedKind& column : *cursor.rows.columns) columns.push_back({column.name, {}});
@@ -81,6 +82,8 @@ std::vector<Cursor> Portals::list() const {
 }
 
 SqlResult<void> Portals::hold_before(const Statement& statement) {
+  // K13: a function's cursor has outlived its statement, and a replay could not bring it back to its place.
+  if (!cursors_->empty() && !connection_->is_running()) connection_->note_effect();
   for (auto& [name, portal] : portals_)
     if (portal.cursor && !portal.started && !leaves_rows(statement))
       if (auto held = hold_rows(portal); !held) return held;

@@ -35,6 +35,7 @@ class Cursors {
   OpenCursor& find(const std::string& name);
   /// Closes it. nullopt: there is none.
   std::optional<OpenCursor> take(const std::string& name);
+  bool empty() const { return open_.empty(); }
   void clear() { open_.clear(); }
 
  private:

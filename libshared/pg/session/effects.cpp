@@ -83,4 +83,6 @@ bool Effects::undo_attempt() {
 
 void Effects::end_attempt() { savepoints_.release(attempt_savepoint); }
 
+void Effects::copy_messages_to(sql::RowSink* sink) { notices_.copy_to(sink); }
+
 }  // namespace ddb::pg

@@ -69,6 +69,7 @@ class Effects final : public sql::AttemptWatcher {
   void begin_attempt() override;
   bool undo_attempt() override;
   void end_attempt() override;
+  void copy_messages_to(sql::RowSink* sink) override;
 
  private:
   void undo_to(const Mark& mark);

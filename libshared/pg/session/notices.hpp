@@ -7,6 +7,7 @@
 
 #include "pg/catalog/settings.hpp"
 #include "pg/type/error.hpp"
+#include "sql/parse/answer.hpp"
 
 namespace ddb::pg {
 
@@ -50,6 +51,8 @@ class Notices {
   /// take_back(mark()) forgets what was told in between and is not sent yet.
   virtual size_t mark() const = 0;
   virtual void take_back(size_t mark) = 0;
+  /// As sql::AttemptWatcher::copy_messages_to().
+  virtual void copy_to(sql::RowSink* sink) = 0;
 
   void notice(Severity severity, std::string sqlstate, std::string message) {
     if (is_heard(severity))

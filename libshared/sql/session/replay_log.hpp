@@ -25,7 +25,7 @@ class ReplayLog {
     StatementResult result;
     std::vector<Parameter> parameters = {};
     StatementOptions options = {};
-    Bytes rows = {};                      // as ShownRows has them, or a client's digest
+    Bytes rows = {};                      // with its notices, as ShownRows has them, or a client's digest
     std::optional<size_t> rows_max = {};  // of a query that has not ended: only so many are repeated
     int64_t rowid_before = 0;             // last_insert_rowid(), for a client that can set it
   };

@@ -152,7 +152,7 @@ Executed StatementRunner::run_logged(const Request& request, Delivery& delivery,
   if (log.take_effect()) log.give_up();  // since the last statement
   delivery.restart();
   delivery.copy_to(log.is_complete() ? &shown : nullptr);
-  auto result = delivery.finish(executor_.run(request, delivery, {checks_unique_now(), is_retry}));
+  auto result = run_shown(request, delivery, is_retry, log.is_complete() ? &shown : nullptr);
   delivery.copy_to(nullptr);
   const bool had_effect = log.take_effect() || work_.sequences().drawn().sets != sequences_set;
   if (!result) return result;
@@ -161,6 +161,12 @@ Executed StatementRunner::run_logged(const Request& request, Delivery& delivery,
   if (relies_on_locks || had_effect || executor_.queries().is_suspended() || !shown.is_whole()) log.give_up();
   if (log.is_complete()) log.add(request.sql, *result, request.parameters, request.options, std::move(shown.bytes()));
   return result;
+}
+
+/// `shown` gets the notices of the statement's functions, which a client may act on as it does on rows.
+Executed StatementRunner::run_shown(const Request& request, Delivery& delivery, bool is_retry, ShownRows* shown) {
+  const MessageCopy messages{watcher_, shown};
+  return delivery.finish(executor_.run(request, delivery, {checks_unique_now(), is_retry}));
 }
 
 /// It keeps its locks, unless they are part of a deadlock: at the end of the queue it would find the row changed once more, and so on.
@@ -215,7 +221,7 @@ SqlResult<void> StatementRunner::replay(const ReplayLog::Entry& entry) {
   Delivery delivery{shown};
   const auto parsed = kind == StatementKind::pragma ? std::optional{parse_statement(entry.sql)} : std::nullopt;
   const Request request{entry.sql, entry.parameters, parsed ? &*parsed : nullptr, entry.options};
-  const auto result = delivery.finish(executor_.run(request, delivery, {checks_unique_now()}));
+  const auto result = run_shown(request, delivery, false, &shown);
   const bool had_effect = block_.log().take_effect();
   if (!result) return std::unexpected(result.error());
   const bool is_same = *result == entry.result && shown.is_whole() && shown.bytes() == entry.rows && !had_effect;

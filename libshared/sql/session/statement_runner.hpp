@@ -47,6 +47,7 @@ class StatementRunner : private SessionContext {
   Result<void> close_gates(const std::set<uint64_t>& tables);
   Executed run_in_block(const Request& request, Delivery& delivery);
   Executed run_logged(const Request& request, Delivery& delivery, bool is_retry);
+  Executed run_shown(const Request& request, Delivery& delivery, bool is_retry, ShownRows* shown);
   Executed run_nested(const Request& request, Delivery& delivery);
   SqlResult<void> replay(env::HeldLocks locks);
   SqlResult<void> replay(const ReplayLog::Entry& entry);
