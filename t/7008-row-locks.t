@@ -44,6 +44,14 @@ test_expect_success 'effects end with their transaction, savepoint or attempt' '
 	schedules effects.txt "read committed" fifth && schedules effects.txt serializable sixth
 '
 
+test_expect_success 'K26: a locking clause changes no rows of a lone session, removes no conflict, and fails no worker of a queue' '
+	answer "CREATE DATABASE searches" && /usr/bin/python3 "$top/t/locks/searches.py" "port=$one dbname=searches"
+'
+
+test_expect_success 'K13: a replay compares all that the client has received' '
+	schedules replays.txt serializable replays
+'
+
 # outlasts_merge NAME
 outlasts_merge() {
 	ddb-split at stock 5 && hold "$one" "$1" "UPDATE stock SET n = 1 WHERE id IN (2, 8)" &&

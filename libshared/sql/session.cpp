@@ -7,6 +7,7 @@
 #include "sql/session/dispatcher.hpp"
 #include "sql/session/fragment_query.hpp"
 #include "sql/session/pragma_tables.hpp"
+#include "sql/session/row_search.hpp"
 
 namespace ddb::sql {
 
@@ -191,9 +192,6 @@ void Session::rollback() { impl_->dispatcher.rollback(); }
 void Session::only_under(LeaseId lease) { impl_->txn().only_under(lease); }
 void Session::note_effect() { impl_->block().log().note_effect(); }
 void Session::watch_attempts(AttemptWatcher& watcher) { impl_->dispatcher.runner().watch_attempts(watcher); }
-bool Session::has_changed(BytesView prefix) const {
-  return impl_->txn() && impl_->txn()->buffer().has_any({prefix, prefix_end(prefix)});
-}
 
 bool Session::isolation(env::Isolation level) {
   const bool begun = (impl_->block().is_open() || is_running()) && impl_->txn() && impl_->txn()->begun();
@@ -251,10 +249,14 @@ Result<bool> Session::lock_rows(std::span<const Bytes> keys, env::LockMode mode,
   if (!waits) impl_->block().log().give_up();  // a repetition would wait for them
   if (auto begun = impl_->block().begin_statement(); !begun) return std::unexpected(begun.error().error);
   if (auto turned = impl_->dispatcher.turns().take(WriteTurn::Need::rows); !turned) return std::unexpected(turned.error());
+  if (is_running() ? impl_->executor.stack().renews_snapshot() : impl_->settings().is_read_committed())
+    impl_->txn()->next_statement(false);  // or a wait would have the last one's reads validated
   auto locked = impl_->executor.control().lock_rows(keys, mode, waits);
   impl_->dispatcher.turns().pause();
   return locked;
 }
+
+RowSearch Session::row_search() { return {impl_->kv, impl_->executor, impl_->dispatcher}; }
 
 void Session::lock_all_reads() {
   if (!impl_->block().is_open()) return;

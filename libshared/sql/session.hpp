@@ -24,6 +24,7 @@ class FragmentSink;
 class PausingRows;
 class Prefetcher;
 class Rights;
+class RowSearch;
 class WriteTurn;
 struct DefaultsEdit;
 struct FragmentSummary;
@@ -117,6 +118,8 @@ class Session {
   virtual Result<void> migration(const std::string& name);
   /// Locks rows by their keys for the open transaction, between statements. False: others have, and it is not to wait for them.
   Result<bool> lock_rows(std::span<const Bytes> keys, env::LockMode mode, bool waits);
+  /// For one locking query in the open transaction (session/row_search.hpp).
+  RowSearch row_search();
   /// How long statements wait for others' row locks from now on: then they fail with busy. Nullopt: as long as it takes.
   void lock_timeout(std::optional<Duration> most);
   /// SC13: takes the lock that this definition will take, so that schema() is the one that it will change. Outside a transaction it only waits.
@@ -173,8 +176,6 @@ class Session {
   std::string temporary_view_text(std::string_view view) const;
   /// The relations that a query or change names without a schema, and for which SQLite takes temporary ones.
   std::vector<std::string> shadowed_relations(std::string_view sql) const;
-  /// It has changed some row whose key begins so.
-  bool has_changed(BytesView prefix) const;
   /// SET ROLE: whose rights statements have from now on. Not in a transaction.
   void act_as(uint64_t role);
   /// The present rights of the session's role; valid until the next call of the session. refused: the role is gone.

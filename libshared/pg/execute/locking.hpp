@@ -1,5 +1,5 @@
 // LOCK TABLE, and statements with FOR UPDATE. Rows that are not named by their keys are found first, then locked, and the statement is
-// about them. SKIP LOCKED and NOWAIT lock them one by one.
+// about them (row_choice.hpp).
 #pragma once
 
 #include <span>
@@ -29,15 +29,6 @@ class Locking : private LockingUses {
   /// Whether the statement is one for run().
   bool finds_rows_first(const Statement& statement);
   Tag run(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone);
-
- private:
-  void choose_rows(const queries::LockingQuery& query, env::LockMode mode, std::vector<sql::Parameter>& parameters,
-                   queries::Slots& conditions);
-  void choose_correlated_rows(const queries::LockingQuery& query, env::LockMode mode, std::vector<sql::Parameter>& parameters,
-                              queries::Slots& conditions);
-  std::vector<WantedRows::Key> wanted_rows(const queries::Printed& query, std::span<const sql::Parameter> parameters,
-                                           bool sees_own_writes);
-  bool lock_row(const queries::LockingQuery& query, const Bytes& place, env::LockMode mode);
 };
 
 }  // namespace ddb::pg

@@ -28,12 +28,10 @@ constexpr std::array kept_by_session{Kept{"ddb.as_of_system_time", "off"}, Kept{
 }  // namespace
 
 SqlConnection::SqlConnection(SessionState& state)
-    : state_{state}, policies_{state.environment, [this](std::string_view sql) {
-                                 table_functions_->add_for(sql);
-                                 if (scout_functions_) scout_functions_->add_for(sql);
-                               }} {}
+    : state_{state}, policies_{state.environment, [this](std::string_view sql) { table_functions_->add_for(sql); }} {}
 
-sql::SessionOptions SqlConnection::common_options() {
+SqlResult<void> SqlConnection::open() {
+  if (session_) return {};
   sql::SessionOptions options;
   options.role = state_.login_role;
   options.policies = &policies_;
@@ -41,12 +39,6 @@ sql::SessionOptions SqlConnection::common_options() {
   options.batch_mode = [this] { return state_.settings.parsed().batches; };
   if (state_.surroundings.log_ins != nullptr) options.audit = state_.surroundings.log_ins->audit_of(state_.login);
   options.extend_for = [](sqlite3* db, std::string_view sql) { TableFunctions{db}.add_for(sql); };
-  return options;
-}
-
-SqlResult<void> SqlConnection::open() {
-  if (session_) return {};
-  sql::SessionOptions options = common_options();
   options.table_text = with_typed_defaults;
   options.assign_cascaded = queries::assigned_column;
   options.routines = routines_;
@@ -81,27 +73,6 @@ SqlResult<void> SqlConnection::open() {
   session_->identify(state_.surroundings.process);
   if (attempt_watcher_ != nullptr) session_->watch_attempts(*attempt_watcher_);
   return {};
-}
-
-SqlResult<sql::Session*> SqlConnection::open_scout(std::span<const std::string> table_functions) {
-  if (!scout_) {
-    sql::SessionOptions options = common_options();
-    scout_role_ = options.role;
-    options.extend = [this, begun = std::make_shared<bool>()](sqlite3* db) {
-      if (!std::exchange(*begun, true)) scout_functions_.emplace(db);
-      auto added = add_functions(db, &state_.environment);
-      if (added) added = wanted_rows_.add_to(db);
-      return added ? add_catalogs(db, &state_.environment) : added;
-    };
-    auto opened = state_.surroundings.open_session(std::move(options));
-    if (!opened) return std::unexpected(sql::to_sql_error(opened.error()));
-    scout_ = *std::move(opened);
-  }
-  if (std::exchange(scout_role_, state_.environment.role) != state_.environment.role) scout_->act_as(scout_role_);
-  if (auto chosen = scout_->migration(*state_.settings.get("ddb.migration")); !chosen)
-    return std::unexpected(sql::to_sql_error(chosen.error()));
-  scout_functions_->add(table_functions);
-  return scout_.get();
 }
 
 SqlResult<void> SqlConnection::follow_role(bool in_transaction) {

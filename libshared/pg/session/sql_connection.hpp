@@ -48,7 +48,7 @@ class SqlConnection {
   SqlResult<void> open();
   bool is_open() const { return session_ != nullptr; }
   /// Rolls an open transaction back.
-  void close() { scout_.reset(), session_.reset(); }
+  void close() { session_.reset(); }
   /// It has to be open.
   sql::Session& session() const { return *session_; }
   sql::Session* operator->() const { return session_.get(); }
@@ -70,14 +70,10 @@ class SqlConnection {
   /// Updates ddb.seen, which rises with what the session does.
   SqlResult<void> learn_seen();
 
-  /// A second session with these functions. It looks for rows that nobody has locked, in transactions of its own, so the rows
-  /// that it passes by may change before the client's transaction commits.
-  SqlResult<sql::Session*> open_scout(std::span<const std::string> table_functions);
-  /// What queries of either session have passed to pg_wants().
+  /// What queries have passed to pg_wants().
   WantedRows& wanted_rows() { return wanted_rows_; }
 
  private:
-  sql::SessionOptions common_options();
   /// `role`: as its setting has it.
   SqlResult<void> become(const std::string& session_user, const std::string& role);
   SqlResult<void> tell_session(std::string_view name);
@@ -91,9 +87,6 @@ class SqlConnection {
   const FragmentContext fragment_context_{state_.environment};
   std::unique_ptr<sql::Session> session_;
   std::optional<TableFunctions> table_functions_;  // of its connection
-  std::unique_ptr<sql::Session> scout_;
-  std::optional<TableFunctions> scout_functions_;
-  uint64_t scout_role_ = sql::everybody;
 
   // What the session was told, and the settings' versions as of then.
   env::Isolation isolation_ = env::Isolation::serializable;

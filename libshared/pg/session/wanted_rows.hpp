@@ -1,4 +1,4 @@
-// pg_wants(key...) records a row that a correlated subquery wants to lock, and is true. See LockingQuery::wanted_mark.
+// pg_wants(key...) records a row that a correlated subquery wants to lock, and is true. See LockingQuery::wanted.
 #pragma once
 
 #include <utility>

@@ -4,6 +4,7 @@
 // in constant memory.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -49,6 +50,10 @@ class OwnTables final : public env::KvTxn {
   const std::map<uint64_t, Timestamp>& scanned() const { return scanned_; }
   /// Another gateway has scanned the table for this transaction.
   void note_scan(uint64_t table) { touch(table), scanned_.try_emplace(table, shared_.read_ts()); }
+  /// No scan so far counts as later than this.
+  void backdate_scans(Timestamp latest) {
+    for (auto& [table, at] : scanned_) at = std::min(at, latest);
+  }
   /// Whether what is read from now on is a sample, from which no row is made.
   void sample(bool on) { samples_ = on; }
 

@@ -229,7 +229,6 @@ SqlResult<void> TransactionControl::fire_deferred_triggers(bool all) {
 }
 
 Result<bool> TransactionControl::lock_rows(std::span<const Bytes> keys, env::LockMode mode, bool waits) {
-  if (stack_.is_running() ? stack_.renews_snapshot() : settings_.is_read_committed()) txn_->next_statement(false);
   LockLimits& limits = settings_.lock_limits;
   const Restore timeout{limits.timeout, waits ? limits.timeout : Duration{}};
   if (!stack_.is_running()) limits.interrupted = false;

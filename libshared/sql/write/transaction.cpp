@@ -71,6 +71,11 @@ Result<void> LazyTxn::begin(env::HeldLocks locks) {
   return {};
 }
 
+std::unique_ptr<env::KvTxn> LazyTxn::exchange(std::unique_ptr<env::KvTxn> other) {
+  vouched_at_ = {};
+  return std::exchange(txn_, std::move(other));
+}
+
 void LazyTxn::read_cells(env::Cells cells) {
   cells_ = cells;
   if (txn_) txn_->read_cells(cells);
@@ -192,6 +197,13 @@ Result<void> Transaction::add_reads(std::span<const uint64_t> tables, env::ReadS
   txn_.add_reads(std::move(reads));
   const auto vouched = vouch();
   return vouched ? Result<void>{} : std::unexpected(vouched.error());
+}
+
+/// SC15: a scan at a later timestamp must not hide one that follows at the transaction's own.
+std::unique_ptr<env::KvTxn> Transaction::read_through(std::unique_ptr<env::KvTxn> other) {
+  reader_.drop_prefetched();
+  if (other != nullptr && other->read_ts()) reads_.backdate_scans(other->read_ts());
+  return txn_.exchange(std::move(other));
 }
 
 void Transaction::unlock_since_savepoint() {

@@ -90,6 +90,8 @@ class LazyTxn final : public env::KvTxn {
   void wait_no_more() { waits_ = false; }
   /// Now, if it has not yet, and with these locks.
   Result<void> begin(env::HeldLocks locks = {});
+  /// Sends all calls to `other` from now on. Returns the one that got them so far; nullptr: none has begun.
+  std::unique_ptr<env::KvTxn> exchange(std::unique_ptr<env::KvTxn> other);
 
  private:
   template <class T>
@@ -219,6 +221,9 @@ class Transaction {
   void discard_prefetched() { txn_.discard_prefetched(); }
   /// FR2: another gateway has read this from these tables, at that timestamp. conflict: the schema has changed.
   Result<void> add_reads(std::span<const uint64_t> tables, env::ReadSet reads);
+  /// K26: reads stored rows through `other` from now on, beneath the same writes. Returns what it has used so far, which the caller
+  /// must pass back before the transaction locks, writes or commits. Between statements.
+  std::unique_ptr<env::KvTxn> read_through(std::unique_ptr<env::KvTxn> other);
   /// K13: the locks of a transaction that is repeated pass to the repetition, before that reads.
   env::HeldLocks pass_locks() { return txn_.pass_locks(); }
   Result<void> take_locks(env::HeldLocks locks) {

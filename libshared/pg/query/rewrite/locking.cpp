@@ -127,12 +127,17 @@ bool LockPlan::finish(Rewriter& rewriter, LockingQuery query, const Select& boun
   Select check = select_from({1}, select.from), candidates = select;
   check.where = select.where;
   if (!select.by_position) candidates.targets.clear();
+  for (size_t i = 0; i < candidates.targets.size();
+       ++i)  // the others may have effects, and only the statement is to compute them
+    if (std::ranges::count(select.order, i, &SortKey::target) == 0) candidates.targets[i].value = null_value();
   for (Value& key : stored_key_of(query)) candidates.targets.push_back({"", std::move(key)});
   for (const std::optional<Value>* const clause : {&bound.limit, &bound.offset})
     candidates.targets.push_back(
         {"", *clause ? with_affinity(amount(rewriter, **clause, "LIMIT"), "INTEGER", oid::int8) : integer_constant(-1)});
   const bool correlated = is_correlated(candidates);
-  if (waits && (correlated || effects_of(check).varies())) return false;  // it cannot run by itself, or several times
+  const bool runs_once = effects_of(check).varies() || effects_of(candidates).volatility == Volatility::effects;
+  if (waits && (correlated || runs_once)) return false;
+  query.wants_all = !bound.limit;
   if (correlated) return lock_correlated(rewriter, std::move(query), bound, select), true;
   query.candidates = standing_alone(rewriter, std::move(candidates));
   query.check = standing_alone(rewriter, std::move(check));

@@ -19,6 +19,7 @@ struct LockingQuery {
 
   std::string table;
   Wait wait = Wait::block;
+  bool wants_all = false;            // it has no LIMIT
   int32_t slot = 0;                  // at the end of its WHERE, in the statement and in these queries
   int32_t volatile_slot = 0;         // around each condition with a volatile function; zero: there is none
   std::vector<Value> keys = {};      // the columns of the table's declared key
