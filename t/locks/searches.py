@@ -4,7 +4,7 @@ Usage: searches.py DSN [PART...]
 
     rows       a locking clause changes no rows of a lone session, whatever its transaction has done before
     conflicts  of two serializable transactions that find a room free and book it, one fails
-    queue      eight workers with SKIP LOCKED take each job once, and none fails
+    queue      eight workers with SKIP LOCKED take each job once while more are added, and none fails
 
 Prints what differs.
 """
@@ -12,6 +12,7 @@ Prints what differs.
 import itertools
 import sys
 from concurrent.futures import ThreadPoolExecutor
+from threading import Event
 
 import psycopg2
 import psycopg2.errors
@@ -148,21 +149,22 @@ def conflicts() -> list[str]:
     return wrong
 
 
-def work(level: str, table: str, batch: int, opening: str) -> tuple[list[object], int]:
+def work(level: str, table: str, batch: int, opening: str, is_filled: Event) -> tuple[list[object], int]:
     """Returns the jobs that one worker has done, and how often it has failed."""
     session = connect()
     done: list[object] = []
     for failures in itertools.count():
         try:
             while True:
+                is_last = is_filled.is_set()
                 session.execute(f"BEGIN ISOLATION LEVEL {level}; {opening}")
                 session.execute(f"SELECT id FROM {table} WHERE state = 'new' ORDER BY id LIMIT {batch} FOR UPDATE SKIP LOCKED")
                 jobs = [job for (job,) in session.fetchall()]
                 for job in jobs:
                     session.execute(f"UPDATE {table} SET state = 'done' WHERE id = {job}")
-                session.execute("COMMIT")
+                session.execute("COMMIT" if jobs else "ROLLBACK")
                 done += jobs
-                if not jobs:
+                if is_last and not jobs:
                     return done, failures
         except psycopg2.errors.SerializationFailure:
             session.execute("ROLLBACK")
@@ -170,7 +172,7 @@ def work(level: str, table: str, batch: int, opening: str) -> tuple[list[object]
 
 
 def queue() -> list[str]:
-    jobs = 75
+    jobs, late_jobs = 75, 25
     session = connect()
     session.execute("CREATE TABLE attempt (id uuid PRIMARY KEY DEFAULT gen_random_uuid())")
     forms = [(1, False, ""), (1, True, "INSERT INTO attempt DEFAULT VALUES"), (7, False, ""), (7, True, "")]
@@ -180,9 +182,16 @@ def queue() -> list[str]:
         session.execute(f"CREATE TABLE {table} (id int PRIMARY KEY, state text)")
         if is_indexed:
             session.execute(f"CREATE INDEX ON {table} (state, id)")
-        session.execute(f"INSERT INTO {table} SELECT generate_series(1, {jobs}), 'new'")
+        session.execute(f"INSERT INTO {table} SELECT generate_series(1, {jobs - late_jobs}), 'new'")
+        is_filled = Event()
         with ThreadPoolExecutor(WORKERS) as pool:
-            results = [run.result() for run in [pool.submit(work, level, table, batch, opening) for _ in range(WORKERS)]]
+            runs = [pool.submit(work, level, table, batch, opening, is_filled) for _ in range(WORKERS)]
+            try:
+                for job in range(late_jobs):
+                    session.execute(f"INSERT INTO {table} VALUES ({jobs - job}, 'new')")
+            finally:
+                is_filled.set()
+            results = [run.result() for run in runs]
         done = [job for some, _ in results for job in some]
         failures = sum(count for _, count in results)
         if len(done) != jobs or len(set(done)) != jobs or failures > 0:

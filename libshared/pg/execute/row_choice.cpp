@@ -124,32 +124,32 @@ void RowChoice::choose_free() {
   const bool may_write = effects.calls_volatile_routine && effects.routines_use_rows && query_.volatile_slot == 0 &&
                          effects_of(*query_.candidates).varies();
   const size_t wanted = count_wanted();
-  take_until_current(may_write ? Reading::ordinary : Reading::newest,
-                     [&](Reading reading) { return take_free(reading, wanted); });
+  if (wanted == 0) return;
+  take_until_current(may_write ? Reading::ordinary : Reading::newest, wanted != SIZE_MAX,
+                     [&](Reading reading) { take_free(reading, wanted); });
 }
 
-/// `take` searches and locks, and returns true if it has got all that its LIMIT allows. The rows that it has passed then do not matter,
-/// or the workers of a queue would fail each other. Otherwise the client learns that there are no more, which has to hold in the
-/// transaction's snapshot.
-void RowChoice::take_until_current(Reading first, const std::function<bool(Reading)>& take) {
+/// `take` searches and locks. A worker that has got some jobs does not depend on the rest of its queue, or other workers and producers
+/// would fail it. Any other client learns which rows there are, and that has to hold in the transaction's snapshot.
+void RowChoice::take_until_current(Reading first, bool has_limit, const std::function<void(Reading)>& take) {
   const env::Isolation level = state_.settings.isolation();
-  if (level == env::Isolation::read_committed || first == Reading::ordinary) return (void)take(first);
+  if (level == env::Isolation::read_committed || first == Reading::ordinary) return take(first);
+  const bool is_worker = has_limit && query_.wait == LockingQuery::Wait::skip && statement_.lock_mode > env::LockMode::share;
+  const auto has_jobs = [&] { return is_worker && !chosen_.empty(); };
   // The newest rows may be out of reach, because earlier reads keep the transaction at its timestamp.
-  const auto is_full = define::caught([&] { return take(first); });
-  if (!is_full && (is_full.error().error.code != Code::conflict || !connection_->in_transaction())) stop(is_full.error());
-  if (is_full && *is_full) return;
-  for (bool is_current = is_full && must(search_.is_current()); !is_current; is_current = must(search_.is_current()))
-    if (take(Reading::speculative)) return;
-  if (level != env::Isolation::serializable) return;
+  const auto taken = define::caught([&] { take(first); });
+  if (!taken && (taken.error().error.code != Code::conflict || !connection_->in_transaction())) stop(taken.error());
+  if (!taken) take(Reading::speculative);
+  while (!has_jobs() && !must(search_.is_current())) take(Reading::speculative);
+  if (has_jobs() || level != env::Isolation::serializable) return;
   std::vector<Bytes> skipped;
   for (const Key& key : busy_) skipped.push_back(place_of(key));
   must(search_.depend(table_, skipped));
 }
 
-/// Reads more and more candidates, until `wanted` of them are chosen. False: there are fewer.
-bool RowChoice::take_free(Reading reading, size_t wanted) {
+/// Reads more and more candidates, until `wanted` of them are chosen or there are no more.
+void RowChoice::take_free(Reading reading, size_t wanted) {
   constexpr size_t growth = 4;
-  if (wanted == 0) return true;
   for (size_t rows_max = std::min(wanted, chosen_rows_max) + spare_candidates;; rows_max *= growth) {
     const std::vector<Key> found = candidates(rows_max, reading);
     size_t taken = 0;  // a join may return a row several times
@@ -157,9 +157,9 @@ bool RowChoice::take_free(Reading reading, size_t wanted) {
       const Bytes place = place_of(key);
       auto known = verdicts_.find(place);
       if (known == verdicts_.end()) known = verdicts_.emplace(place, try_row(key, place)).first;
-      if (known->second == Verdict::chosen && ++taken == wanted) return true;
+      if (known->second == Verdict::chosen && ++taken == wanted) return;
     }
-    if (found.size() < rows_max) return false;
+    if (found.size() < rows_max) return;
   }
 }
 
@@ -171,13 +171,9 @@ RowChoice::Verdict RowChoice::try_row(const Key& key, const Bytes& place) {
   return add_chosen(key), Verdict::chosen;
 }
 
-/// It is not known which runs of the subquery have reached their LIMIT, so all count as full if any has found a row.
 void RowChoice::choose_correlated() {
   check_ = print(*query_.check, with_slot({}, query_.slot, query_.condition(1, 1))).sql;
-  take_until_current(Reading::newest, [&](Reading reading) {
-    take_correlated(reading);
-    return query_.wait == LockingQuery::Wait::skip && !query_.wants_all && !chosen_.empty();
-  });
+  take_until_current(Reading::newest, !query_.wants_all, [&](Reading reading) { take_correlated(reading); });
 }
 
 /// Runs the query around the subquery, tries to lock what that wants, and repeats this without the busy rows.

@@ -1,8 +1,9 @@
 // Chooses and locks the rows of one query with FOR UPDATE or a weaker form, before its statement runs (K26).
 #pragma once
 
+#include <functional>
 #include <map>
-#include <optional>
+#include <memory>
 #include <span>
 #include <vector>
 
@@ -29,11 +30,11 @@ class RowChoice : private LockingUses {
 
   void choose_together();
   void choose_free();
-  bool take_free(Reading reading, size_t wanted);
+  void take_free(Reading reading, size_t wanted);
   Verdict try_row(const Key& key, const Bytes& place);
   void choose_correlated();
   void take_correlated(Reading reading);
-  void take_until_current(Reading first, const std::function<bool(Reading)>& take);
+  void take_until_current(Reading first, bool has_limit, const std::function<void(Reading)>& take);
 
   size_t count_wanted();
   std::vector<Key> candidates(size_t rows_max, Reading reading);
