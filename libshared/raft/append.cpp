@@ -33,7 +33,10 @@ void Raft::Impl::on(const RaftMessage& m, proto::AppendEntries& append) {
   const LogIndex vouched = prev.plus(append.entries.size());
   note_effort(size_of(append.entries));
   arm_election_timer();
+  if (!append.entries.empty()) forgot_at_.reset();
   accept_entries(std::move(append.entries));
+  if (agreed_.term != m.term || agreed_.index < vouched) agreed_ = {vouched, m.term};
+  settle_doubt();
   const LogIndex known = DDB_KEEPS("raft.vouched") ? vouched : log_.last().index;
   hard_.commit = std::max(hard_.commit, std::min(append.commit, known));
   acknowledge(m.from, std::max(vouched, hard_.commit), append.round);
@@ -80,8 +83,13 @@ void Raft::Impl::acknowledge(ReplicaId to, LogIndex match, uint64_t round) {
 
 void Raft::Impl::on(const RaftMessage& m, const proto::Heartbeat& heartbeat) {
   if (!follow(m.from)) return;
-  if (heartbeat.commit <= log_.last().index) hard_.commit = std::max(hard_.commit, heartbeat.commit);
-  if (heartbeat.round != 0) send(m.from, proto::HeartbeatReply{.round = heartbeat.round});
+  if (agrees_up_to(heartbeat.commit)) {
+    hard_.commit = std::max(hard_.commit, heartbeat.commit);
+    settle_doubt();
+  } else {
+    refuse_heartbeat(m.from, heartbeat);
+  }
+  if (heartbeat.round != 0 && hard_.term == m.term) send(m.from, proto::HeartbeatReply{.round = heartbeat.round});
 }
 
 }  // namespace ddb::raft

@@ -26,7 +26,7 @@ void Raft::Impl::beat() {
 
 void Raft::Impl::send_heartbeats() {
   for (Follower& follower : lead_->followers) {
-    const LogIndex known = std::min(hard_.commit, follower.match);
+    const LogIndex known = std::min(hard_.commit, std::max(follower.match, follower.forgotten));
     follower.commit_told = std::max(follower.commit_told, known);
     send(follower.id, proto::Heartbeat{.commit = known, .round = lead_->round});
   }
@@ -40,7 +40,7 @@ void Raft::Impl::on_round_answered(Follower& follower, uint64_t round) {
 
 void Raft::Impl::note_contact(ReplicaId member, Instant at, Instant now) {
   advance(now);
-  if (Follower* follower = find(member)) follower->contact = std::max(follower->contact, at);
+  if (Follower* follower = find(member); follower && !follower->fence) follower->contact = std::max(follower->contact, at);
   if (!lead_) heard_ = std::max(heard_, at);
 }
 

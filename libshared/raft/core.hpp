@@ -1,5 +1,5 @@
 // The state of one member, shared by the files that each hold one decision: roles, vote, append, replicate,
-// confirm, read, transfer, membership, snapshot, durable.
+// confirm, read, transfer, membership, snapshot, durable, forgetting.
 //
 // Invariants:
 // 1. base <= applied <= commit <= last, and applied <= durable once something was applied from the log (A1).
@@ -56,6 +56,7 @@ class Raft::Impl {
   void restored(LogIndex base);
   void unreachable(ReplicaId peer);
   void snapshot_failed(ReplicaId peer);
+  void doubt();
   Effects take(BatchNumber batch);
   bool has_effects() const;
 
@@ -80,6 +81,9 @@ class Raft::Impl {
   bool at_rest(const std::vector<ReplicaId>& without) const;
   bool is_idle() const;
   bool is_active(ReplicaId member) const;
+  bool is_in_doubt() const { return is_in_doubt_; }
+  bool has_lost_entries() const { return forgot_at_.has_value(); }
+  bool is_fenced(ReplicaId member) const;
   std::vector<Progress> progress() const;
 
  private:
@@ -223,6 +227,16 @@ class Raft::Impl {
   void ask_for_snapshot(Follower& follower);
   void replace_log(const proto::InstallSnapshot& snapshot);
 
+  // forgetting.cpp: members that have lost acknowledged entries (L6, L7)
+  bool proves_loss(const Follower& follower, const proto::AppendEntriesReply& refusal) const;
+  void fence_off(Follower& follower);
+  bool is_in_every_majority(LogIndex index) const;
+  void readmit_fenced();
+  bool agrees_up_to(LogIndex index) const;
+  void refuse_heartbeat(ReplicaId leader, const proto::Heartbeat& heartbeat);
+  void settle_doubt();
+  bool abstains() const;
+
   // durable.cpp: what waits for which batch
   void send(ReplicaId to, proto::RaftBody body);
   void queue(RaftMessage message, bool free);
@@ -255,6 +269,9 @@ class Raft::Impl {
   Instant effort_until_ = Instant::min();
   bool stands_back_ = false;  // H1
   bool hesitates_ = false;    // A7
+  bool is_in_doubt_ = false;  // L7
+  std::optional<Instant> forgot_at_;  // L7: when a heartbeat proved a loss; nullopt: none has since entries last came
+  Base agreed_;                       // how far appends have shown the log to equal that of the leader of this term
   std::vector<ReplicaId> without_room_;  // A7; of other members
   std::vector<std::pair<ReplicaId, bool>> votes_;
   std::vector<ReplicaId> supporters_;  // SK7: who has voted for us in this term; empty unless we still campaign

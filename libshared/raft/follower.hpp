@@ -66,6 +66,9 @@ struct Follower {
   bool nudge = false;    // an append, or the answer to a snapshot, may have been lost: ask with an empty append
   LogIndex snapshot;     // snapshot: the one asked for ends here or later
   Inflight inflight;
+  uint64_t match_round = 0;  // the round in force when `match` last rose (L6)
+  LogIndex fence;            // L6: it has lost entries, and is ignored until the others hold this one; zero: it has not
+  LogIndex forgotten;        // with a fence: what `match` was before
 
   void to_probe() {
     state = State::probe;

@@ -39,6 +39,7 @@ void Raft::compact(LogIndex index) { impl_->compact(index); }
 void Raft::restored(LogIndex base) { impl_->restored(base); }
 void Raft::unreachable(ReplicaId peer) { impl_->unreachable(peer); }
 void Raft::snapshot_failed(ReplicaId peer) { impl_->snapshot_failed(peer); }
+void Raft::doubt() { impl_->doubt(); }
 
 Effects Raft::take(BatchNumber batch) { return impl_->take(batch); }
 bool Raft::has_effects() const { return impl_->has_effects(); }
@@ -66,6 +67,9 @@ Instant Raft::next_deadline() const { return impl_->next_deadline(); }
 bool Raft::at_rest(const std::vector<ReplicaId>& without) const { return impl_->at_rest(without); }
 bool Raft::is_idle() const { return impl_->is_idle(); }
 bool Raft::is_active(ReplicaId member) const { return impl_->is_active(member); }
+bool Raft::is_in_doubt() const { return impl_->is_in_doubt(); }
+bool Raft::has_lost_entries() const { return impl_->has_lost_entries(); }
+bool Raft::is_fenced(ReplicaId member) const { return impl_->is_fenced(member); }
 size_t Raft::log_bytes() const { return impl_->log().bytes(); }
 std::vector<Raft::Progress> Raft::progress() const { return impl_->progress(); }
 

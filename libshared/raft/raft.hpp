@@ -144,6 +144,9 @@ class Raft {
   void restored(LogIndex base);
   void unreachable(ReplicaId peer);    // its connection broke: back to probing
   void snapshot_failed(ReplicaId peer);  // its snapshot was not delivered: probe again later
+  /// L7: its store has lost something, so it may have too. It neither votes nor campaigns until it is in step with a leader. A leader
+  /// ignores this.
+  void doubt();
 
   /// Everything since the last call; what is to be durable belongs to `batch`, which never goes back.
   Effects take(BatchNumber batch);
@@ -177,6 +180,9 @@ class Raft {
   bool at_rest(const std::vector<ReplicaId>& without = {}) const;
   bool is_idle() const;  // leads, and has no effects, no entry to apply, no read to confirm and no transfer under way
   bool is_active(ReplicaId member) const;  // as Progress::active
+  bool is_in_doubt() const;                // L7: by doubt(), or because it has lost entries
+  bool has_lost_entries() const;           // L7: a heartbeat has proved it, and no entries have come since
+  bool is_fenced(ReplicaId member) const;  // L6: it leads, and ignores that member, which has lost entries
   size_t log_bytes() const;       // entries held in memory
   struct Progress {
     ReplicaId id;

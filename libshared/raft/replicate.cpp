@@ -119,7 +119,7 @@ bool Raft::Impl::is_spared(const Follower& follower) const {
 }
 
 bool Raft::Impl::may_send(const Follower& follower) const {
-  if (!without_room_.empty() && is_spared(follower)) return false;
+  if (follower.fence || (!without_room_.empty() && is_spared(follower))) return false;
   switch (follower.state) {
     case Follower::State::probe: return !follower.paused && follower.match < log_.last().index;
     case Follower::State::replicate:
@@ -189,7 +189,8 @@ void Raft::Impl::tell_commit(Follower& follower) {
 
 void Raft::Impl::on(const RaftMessage& m, const proto::AppendEntriesReply& reply) {
   Follower* follower = find(m.from);
-  if (!follower) return;
+  if (!follower || follower->fence) return;
+  if (reply.rejected && proves_loss(*follower, reply)) return fence_off(*follower);
   on_round_answered(*follower, reply.round);
   if (reply.rejected) {
     on_rejected(*follower, reply);
@@ -201,6 +202,7 @@ void Raft::Impl::on(const RaftMessage& m, const proto::AppendEntriesReply& reply
 void Raft::Impl::on_accepted(Follower& follower, LogIndex match) {
   lead_->replicate = true;
   follower.inflight.free_to(match);
+  if (match > follower.match) follower.match_round = lead_->round;
   follower.match = std::max(follower.match, match);
   follower.next = std::max(follower.next, follower.match.next());
   const bool arrived = follower.state == Follower::State::snapshot && follower.match >= follower.snapshot;
@@ -234,7 +236,7 @@ void Raft::Impl::on_rejected(Follower& follower, const proto::AppendEntriesReply
 
 void Raft::Impl::on(const RaftMessage& m, const proto::HeartbeatReply& reply) {
   Follower* follower = find(m.from);
-  if (!follower) return;
+  if (!follower || follower->fence) return;
   on_round_answered(*follower, reply.round);
   // It is there, and this heartbeat was sent after the last append: what is still missing may have been lost.
   if (reply.round <= follower->append_round || follower->match == log_.last().index) return;
@@ -251,6 +253,7 @@ void Raft::Impl::unreachable(ReplicaId peer) {
 // Counts this member by its durable entries only (B2, thesis 10.2.1), and entries of its own term only: an
 // earlier one on a majority can still be overwritten (paper 5.4.2, figure 8).
 void Raft::Impl::maybe_commit() {
+  readmit_fenced();
   const LogIndex reached{quorum_value(configs_.latest(), [&](ReplicaId voter) {
     if (voter == id()) return DDB_KEEPS("B2.leader") ? durable_.value : log_.last().index.value;
     const Follower* follower = find(voter);

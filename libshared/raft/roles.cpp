@@ -186,6 +186,8 @@ void Raft::Impl::become_leader() {
   DDB_ASSERT(role_ == Role::candidate);
   DDB_ASSERT(vote_synced());
   campaigns_ = candidacies_ = 0;
+  is_in_doubt_ = false;
+  forgot_at_.reset();
   supporters_.clear();
   change_role(Role::leader);
   leader_ = id();
@@ -233,7 +235,7 @@ bool Raft::Impl::votes_alone() const {
 
 // Voters; and one whose removal may not be committed: it may be the only one that can get it committed (thesis 4.2.2).
 bool Raft::Impl::may_lead() const {
-  if (stands_back_ && DDB_KEEPS("H1.campaign")) return false;
+  if ((stands_back_ && DDB_KEEPS("H1.campaign")) || abstains()) return false;
   const LogIndex changed = configs_.latest_index();
   return votes_here() || (changed > hard_.commit && is_voter(configs_.at(changed.prev()), id()));
 }

@@ -60,6 +60,7 @@ void Raft::Impl::on(const RaftMessage& m, const proto::InstallSnapshot& snapshot
   if (m.term == hard_.term) follow(m.from);
   const Base base = snapshot.base;
   if (!check_config(snapshot.config) || base.term > hard_.term) return;
+  forgot_at_.reset();
   if (base.index > hard_.commit) {
     if (log_.holds(base)) {
       hard_.commit = base.index;  // what follows stays (I3)

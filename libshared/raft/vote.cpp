@@ -77,7 +77,7 @@ void Raft::Impl::count_late_vote(ReplicaId from) {
 // answered. A leader that hands over has given up its lease: the votes it asks for may be given.
 bool Raft::Impl::must_not_vote(bool transfer) const {
   const bool silent = DDB_KEEPS("L1.restart") && now_ < silent_until_;
-  return silent || (DDB_KEEPS("L1.votes") && options_.check_quorum && !transfer && leader_alive());
+  return silent || abstains() || (DDB_KEEPS("L1.votes") && options_.check_quorum && !transfer && leader_alive());
 }
 
 // Requests that would raise our term while a leader is alive are not even looked at (thesis 4.2.3), so a removed
