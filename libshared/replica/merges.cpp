@@ -15,7 +15,7 @@ namespace ddb::replica {
 
 /// What it has taken in, and its own writes, are in the generation that the next flush takes whole (A2): the replica that is no
 /// more, and who has its rows.
-void Merges::look_at(Replica& replica) {
+bool Merges::look_at(Replica& replica) {
   if (replica.owes_commit() && DDB_KEEPS("M2.commit")) log_commit_(replica);
   if (const auto absorbed = replica.take_absorbed()) {
     if (DDB_KEEPS("A5.commit")) log_commit_(replica);
@@ -25,8 +25,9 @@ void Merges::look_at(Replica& replica) {
       lifecycle_.destroy_absorbed(*right);
     }
   }
-  if (replica.awaited()) bring_up(replica, *replica.awaited());
+  const bool is_whole = !replica.awaited() || bring_up(replica, *replica.awaited());
   if (const auto waiting = awaited_.extract(replica.range())) replicas_.touch(waiting.mapped());
+  return is_whole;
 }
 
 bool Merges::has_reached(const proto::Absorb& right) const {
@@ -42,22 +43,27 @@ bool Merges::is_coming(RangeId range) const {
 
 /// M2: from its own log, which has it: every replica held FREEZE durably before COMMIT was proposed. Soon after a start it may
 /// have yet to be born, by the log of whoever split it off.
-void Merges::bring_up(const Replica& left, const proto::Absorb& right) {
+bool Merges::bring_up(Replica& left, const proto::Absorb& right) {
   awaited_[right.right] = left.range();
   Replica* here = replicas_.find(right.right);
-  if (is_coming(right.right)) return;
+  if (is_coming(right.right)) return true;
   if (here != nullptr && here->awaits_rows()) here->apply_up_to(right.frozen_at);
   const raft::Raft* raft = here != nullptr && here->initialised() ? &here->raft() : nullptr;
   if (raft != nullptr && raft->applied_index() < right.frozen_at && raft->applicable() >= right.frozen_at) {
     // One that waits for its own right neighbour, or for the disk, says when it goes on.
     if (!here->awaited() && !(here->has_postponed_entry() && here->may_postpone_entry())) replicas_.touch(right.right);
-    return;
+    return true;
   }
-  if (left.range() == survivor_) return;  // N4: this COMMIT was never committed, and the merge was undone (M3)
+  if (left.range() == survivor_) return true;  // N4: this COMMIT was never committed, and the merge was undone (M3)
+  if (ReplicaRecord record = left.record(); await_rows(record) && DDB_KEEPS("N8.merge")) {
+    left.lose_rows();
+    return false;
+  }
   turn_.failed = Error{Code::bad_data,
                        fmt::format("range {} is to become part of range {}, but is not here as far as entry {}", right.right.value,
                                    left.range().value, right.frozen_at.value),
                        damaged_store_advice, {}};
+  return false;
 }
 
 /// I4. A range never begins anywhere else, so whoever has its first key in a later split version has taken it in, and may have

@@ -21,9 +21,9 @@ class Merges {
         splits_{splits},
         log_commit_{std::move(log_commit)} {}
 
-  /// After each step of a replica: what it has taken in is no more; what it waits for is brought up. Where that cannot be, for
-  /// something was lost here, the store has failed.
-  void look_at(Replica& replica);
+  /// After each step of a replica: what it has taken in is no more; what it waits for is brought up. Returns false if the store
+  /// has lost that. The replica then awaits a snapshot (H4); if no other voter could send one, the store has failed.
+  bool look_at(Replica& replica);
   /// Whether the right half's replica here has applied its log up to where it is frozen.
   bool has_reached(const proto::Absorb& right) const;
   /// That range will be here, or have its rows, before long.
@@ -41,7 +41,7 @@ class Merges {
   void destroy_merged(const proto::RangeDescriptor& into);
 
  private:
-  void bring_up(const Replica& left, const proto::Absorb& right);
+  bool bring_up(Replica& left, const proto::Absorb& right);
 
   StoreTurn& turn_;
   Replicas& replicas_;

@@ -12,6 +12,7 @@
 #include "proto/replicas.hpp"
 #include "raft/config.hpp"
 #include "raft/log.hpp"
+#include "raft/quorum.hpp"
 #include "replica/handicap.hpp"
 
 namespace ddb::replica {
@@ -39,6 +40,15 @@ proto::HardState at_least(proto::HardState hard, const proto::Base& applied) {
 StoreId store_in(const proto::RangeDescriptor& descriptor, ReplicaId member) {
   const auto found = std::ranges::find(descriptor.replicas, member, &proto::ReplicaInfo::id);
   return found == descriptor.replicas.end() ? StoreId{} : found->store;
+}
+
+/// False if each quorum has a member that is silent, is fenced off (L6), or waits for a snapshot.
+bool has_quorum_for_entries(const raft::Raft& leader) {
+  const auto others = leader.progress();
+  return raft::quorum_value(leader.config(), [&](ReplicaId voter) {
+    const auto other = std::ranges::find(others, voter, &raft::Raft::Progress::id);
+    return uint64_t{other == others.end() || (other->active && !other->snapshot && !leader.is_fenced(voter))};
+  }) != 0;
 }
 
 /// Nullopt: it follows from the one before and the entry's configuration; or the entry is no change of one at all.
@@ -409,8 +419,9 @@ void Replica::list_disk_waiters(DiskWaiters& out, Duration election_timeout) con
   std::optional<NodeId> node;
   if (age < patience && lease_valid() && !context_.any_full()) {
     node = laggards().awaited_disk();
-    // A lease that outlasts a proposal by an election timeout proves that a majority answers. So it is their disks that lag.
-    if (!node && age > election_timeout) node = laggards().congested_voter();
+    // A lease that outlasts a proposal by an election timeout proves that a majority answers. So it is their disks that lag,
+    // unless the quorum needs a member that takes no entries.
+    if (!node && age > election_timeout && has_quorum_for_entries(raft_)) node = laggards().congested_voter();
   }
   machine_->list_disk_waiters(out[node.value_or(NodeId{})], node.has_value());
 }

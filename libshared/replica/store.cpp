@@ -180,8 +180,10 @@ std::unique_ptr<Replica> Store::make_replica(RangeId range, ReplicaRecord record
   options.trail_max = trail_max;
   options.gather_max = gather_max;
   options.defer_max = defer_max;
-  return std::make_unique<Replica>(static_cast<ReplicaContext&>(*this), range, options, std::move(record), std::move(initial),
-                                   factory_);
+  auto replica = std::make_unique<Replica>(static_cast<ReplicaContext&>(*this), range, options, std::move(record),
+                                           std::move(initial), factory_);
+  old_image_.started(*replica);
+  return replica;
 }
 
 void Store::count_log(Replica& replica) {
@@ -212,6 +214,7 @@ void Store::tick(Instant now, uint64_t wall_millis) {
   trailing_.tick(now);
   sender_.tick(now);
   bulk_rows_.tick();
+  old_image_.tick();
   if (!options_.has_oracle) return;
   removals_.tick();
   lease_.tick(wall_millis);
@@ -398,6 +401,8 @@ void Store::step(Replica& replica, const proto::PeerMessage& message) {
       return outbox_.send_heartbeat(replica.store_of(message.from));
     // Only a store makes this one, of what it has itself checked and made durable (I3).
     if (!std::holds_alternative<proto::InstallSnapshot>(raft->body)) replica.step(*raft);
+    const auto* reply = std::get_if<proto::AppendEntriesReply>(&raft->body);
+    if (reply != nullptr && reply->rejected) old_image_.refused(replica, message.from);
   } else if (const auto* chunk = std::get_if<proto::SnapshotChunk>(&message.body)) {
     receiver_.chunk(replica, message.from, *chunk);
   } else if (const auto* ack = std::get_if<proto::SnapshotAck>(&message.body)) {
@@ -646,7 +651,8 @@ void Store::look_at(Replica& replica) {
   if (replica.leads()) caches_.look_at(replica);  // followers cache nothing
   removals_.look_at(replica);
   splits_.look_at(replica);
-  merges_.look_at(replica);
+  if (!merges_.look_at(replica)) old_image_.notice(replica.range());
+  old_image_.look_at(replica);
   turn_.unflushed |= replica.raft().applied_index() != before;
   if (replica.raft().has_effects()) replicas_.touch(replica.range());
   if (replica.raft().defers()) deferring_.insert(replica.range());

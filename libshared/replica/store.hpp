@@ -23,6 +23,7 @@
 #include "replica/figures.hpp"
 #include "replica/founder.hpp"
 #include "replica/loss_recovery.hpp"
+#include "replica/old_image.hpp"
 #include "replica/removals.hpp"
 #include "replica/reporter.hpp"
 #include "replica/snapshot_receiver.hpp"
@@ -169,6 +170,7 @@ class Store final : private ReplicaContext, private SnapshotHost {
   const PeerWatch& peers() const { return quiescence_.peers(); }
   const proto::Vitals& vitals() const { return health_.vitals(); }
   Duration last_sync_time() const { return health_.disk().last_sync_time(); }
+  bool is_from_old_image() const { return old_image_.is_recent(); }  // N8
   bool has_lease() const { return store_lease_valid(); }
   const regional::Clock& regional_clock() const override { return timestamps_.clock(); }
   uint64_t commit_waits() const { return commit_wait_.count(); }
@@ -327,6 +329,7 @@ class Store final : private ReplicaContext, private SnapshotHost {
   Scanner scanner_;
   Checker checker_;
   SplitKeyFinder cutter_;
+  OldImage old_image_{turn_, replicas_, outbox_};
 };
 
 }  // namespace ddb::replica
