@@ -78,6 +78,13 @@ std::optional<Problem> fault_problem(Cause cause, const std::vector<Fault>& faul
     case Cause::no_commit:
       return warning(fmt::format("a probe did not commit through {} within {}", who, brief_time(Probe::duration_max)),
                      "see what it waits for: ddb-status resources; ddb-status events");
+    case Cause::old_image:
+      return warning(fmt::format("{} {} returned from an old image, and {} only after catching up", who,
+                                 faults.size() == 1 ? "has" : "have", faults.size() == 1 ? "votes" : "vote"),
+                     "stop no other server until this warning ends; if it lasts for minutes: ddb-oncall(7)");
+    case Cause::stuck_replica:
+      return warning(fmt::format("a replica on {} is behind, and does not catch up", who),
+                     "stop no other node, and see which: ddb-node status; if it lasts: ddb-oncall(7)");
     case Cause::down: break;
   }
   return std::nullopt;

@@ -35,8 +35,10 @@ constexpr auto cause_names = std::to_array<CauseNames>({{"down", "down"},
                                                         {"one_way_link", "link"},
                                                         {"lossy_link", "link"},
                                                         {"false_clock", "clock"},
-                                                        {"no_commit", "probe"}});
-static_assert(cause_names.size() == std::to_underlying(Cause::no_commit) + 1);
+                                                        {"no_commit", "probe"},
+                                                        {"old_image", "image"},
+                                                        {"stuck_replica", "lag"}});
+static_assert(cause_names.size() == std::to_underlying(Cause::stuck_replica) + 1);
 
 /// What a look has learnt of a process, whatever its role.
 struct Witness {
@@ -76,6 +78,7 @@ bool is_starved(const proto::ProbeReply& probe) {
 std::optional<Fault> machine_fault(const Party& who, const proto::ProbeReply& probe) {
   const proto::StoreReport& store = probe.store;
   if (store.stuck_ms >= hung_disk_ms) return Fault{Cause::hung_disk, who, {}, reported_millis(store.stuck_ms)};
+  if (store.ailment == proto::Ailment::old_image) return Fault{Cause::old_image, who};
   if (is_starved(probe))
     return Fault{Cause::starved, who, {}, reported_millis(probe.processor.stalled_ms / probe.processor.stalls)};
   const uint64_t slow_ms = store.ailment == proto::Ailment::slow_disk ? sick_sync_ms : Probe::slow_sync_ms;
@@ -143,6 +146,16 @@ bool should_commit_everywhere(const RangeHealth& range) {
          std::ranges::all_of(range.up, is_member);
 }
 
+/// The nodes whose replicas have applied less than the leader's.
+std::vector<NodeId> nodes_behind(const RangeHealth& range) {
+  const auto leader = range.applied_by.find(range.leader);
+  std::vector<NodeId> nodes;
+  if (leader == range.applied_by.end() || !should_commit_everywhere(range)) return nodes;
+  for (const auto& [node, applied] : range.applied_by)
+    if (applied < leader->second) nodes.push_back(node);
+  return nodes;
+}
+
 /// For each node a range that it leads; failing that, one that it follows.
 std::vector<proto::ProbedRange> ranges_to_probe(const ClusterHealth& health) {
   std::set<NodeId> able, leaders, covered;
@@ -169,7 +182,9 @@ std::string Party::name() const {
 
 const char* topic_of(Cause cause) { return cause_names.at(std::to_underlying(cause)).topic; }
 const char* cause_name(Cause cause) { return cause_names.at(std::to_underlying(cause)).name; }
-bool may_be_transient(Cause cause) { return cause != Cause::down && cause != Cause::failed_disk && cause != Cause::false_clock; }
+bool may_be_transient(Cause cause) {
+  return cause != Cause::down && cause != Cause::failed_disk && cause != Cause::false_clock && cause != Cause::old_image;
+}
 
 proto::ProbeRequest probe_request(const ClusterHealth& health, Party::Role role) {
   proto::ProbeRequest request;
@@ -201,6 +216,31 @@ std::vector<Fault> find_faults(const ClusterHealth& health) {
   }
   std::ranges::move(false_clocks(health), std::back_inserter(faults));
   return faults;
+}
+
+std::vector<RangeId> uneven_ranges(const ClusterHealth& health) {
+  std::vector<RangeId> ids;
+  for (const auto& [id, range] : health.ranges)
+    if (!nodes_behind(range).empty()) ids.push_back(id);
+  return ids;
+}
+
+void add_stuck_replicas(ClusterHealth& health, const ClusterHealth& later) {
+  const auto explains = [](const Fault& fault) { return fault.cause != Cause::down && fault.cause != Cause::false_clock; };
+  if (std::ranges::any_of(health.faults, explains) || std::ranges::any_of(health.nodes, may_hold_writes_back)) return;
+  std::set<NodeId> stuck;
+  for (const auto& [id, now] : later.ranges) {
+    const auto before = health.ranges.find(id);
+    if (before == health.ranges.end()) continue;
+    for (const NodeId node : nodes_behind(before->second)) {
+      const auto applied = now.applied_by.find(node);
+      if (applied != now.applied_by.end() && (applied->second == before->second.applied_by.at(node) || !DDB_KEEPS("DG7")))
+        stuck.insert(node);
+    }
+  }
+  for (const NodeHealth& node : health.nodes)
+    if (stuck.contains(node.info.node))
+      health.faults.push_back({Cause::stuck_replica, {Party::Role::node, node.info.node.value, node.info.address}});
 }
 
 std::vector<Fault> false_clocks(const ClusterHealth& health) {

@@ -38,10 +38,12 @@ enum class Cause : uint8_t {
   one_way_link,  // `who` cannot connect to `peer`, but `peer` can connect to it
   lossy_link,
   false_clock,
-  no_commit,  // the probe did not commit, and no other fault explains that
+  no_commit,      // the probe did not commit, and no other fault explains that
+  old_image,      // the store has lost acknowledged entries, and votes only where it has caught up (N8)
+  stuck_replica,  // a replica there is behind and makes no progress, and no other fault explains that
 };
 
-/// "down", "disk", "processor", "link", "clock" or "probe".
+/// "down", "disk", "processor", "link", "clock", "probe", "image" or "lag".
 const char* topic_of(Cause cause);
 /// The name of the enumerator.
 const char* cause_name(Cause cause);
@@ -62,6 +64,10 @@ proto::ProbeRequest probe_request(const ClusterHealth& health, Party::Role role)
 
 /// All faults that one look at the cluster shows.
 std::vector<Fault> find_faults(const ClusterHealth& health);
+/// Ranges in which a replica lacks entries that another has applied. Under load this is true of most.
+std::vector<RangeId> uneven_ranges(const ClusterHealth& health);
+/// DG7: adds a fault for each node with such a replica that is no further in `later`, unless other faults may explain that.
+void add_stuck_replicas(ClusterHealth& health, const ClusterHealth& later);
 /// Those of find_faults() that are false clocks.
 std::vector<Fault> false_clocks(const ClusterHealth& health);
 /// The faults that one process sees by itself. It takes a dead peer for a cut link, and knows only the addresses of peers.

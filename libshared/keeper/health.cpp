@@ -65,6 +65,7 @@ class Diagnosis {
     } else {
       lost_ranges();
       hung_majorities();
+      stalled_ranges();
       silent_nodes();
       oracles();
       disks();
@@ -122,8 +123,14 @@ class Diagnosis {
 
   /// The remedy for a group without a leader: `guess`, unless the probes have found a fault among such servers.
   std::string remedy_among(Party::Role role, const char* guess) const {
+    for (const Fault& one : health_.faults) {
+      if (one.who.role == role && one.cause == Cause::old_image)
+        return fmt::format("start the silent servers, because {} does not vote; if they are lost for good: ddb-oncall(7)",
+                           one.who.name());
+    }
     const auto fault = std::ranges::find_if(health_.faults, [&](const Fault& one) {
-      return one.who.role == role && may_be_transient(one.cause) && one.cause != Cause::no_commit;
+      return one.who.role == role && may_be_transient(one.cause) && one.cause != Cause::no_commit &&
+             one.cause != Cause::stuck_replica;
     });
     return fault == health_.faults.end() ? guess
                                          : fmt::format("see to the {} of {} first", topic_of(fault->cause), fault->who.name());
@@ -148,6 +155,22 @@ class Diagnosis {
         [&](const OracleHealth& oracle) { return votes(oracle) && !oracle.silence && !members.contains(oracle.id); });
     if (!members.empty() && 2 * writers.size() <= oracles_that(votes).size())
       alarm("disk", "the oracle takes no writes: too few members have working disks", remedy);
+  }
+
+  /// The probes of two looks have committed on none of their nodes, and the first one's entry still waits at the leader.
+  void stalled_ranges() {
+    std::set<NodeId> nodes;
+    for (const Fault& fault : health_.faults)
+      if (fault.cause == Cause::no_commit && fault.who.role == Party::Role::node) nodes.insert(NodeId{fault.who.id});
+    const auto ids = ranges_that([&](const RangeHealth& range) {
+      const auto applied = range.applied_by.find(range.leader);
+      return range.has_quorum() && applied != range.applied_by.end() && applied->second < range.last &&
+             std::ranges::includes(nodes, range.up);
+    });
+    if (ids.empty()) return;
+    alarm("probe",
+          fmt::format("{} {} no writes: a probe has committed on no replica", with_tables(ids), verb_for(ids, "takes", "take")),
+          "start the silent nodes, and see which replica is behind: ddb-node status");
   }
 
   void lost_oracle() {

@@ -37,6 +37,7 @@ bool Probe::tick(Instant now, Duration computed, replica::Store* store) {
   for (const Link& link : links_)
     if (link.ping != 0 && now - link.sent >= ping_timeout) ping_ended(link.ping, false, now);
   const bool is_writing = store != nullptr && !is_full_ && watch_store(*store, now);
+  if (store != nullptr && store->is_from_old_image()) store_.ailment = proto::Ailment::old_image;
   const bool is_pinging = std::ranges::any_of(links_, [](const Link& link) { return link.ping != 0; });
   const bool is_timing = processor_.window_ms < std::max(loop_window_ms_min, 2 * processor_.stalled_ms);
   return now - *began_ >= duration_max || (!is_writing && !is_pinging && !is_timing);

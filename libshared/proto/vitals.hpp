@@ -18,6 +18,7 @@ enum class Ailment : uint8_t {
   no_timestamps = 3,  // the oracle answers its peers, but not this store
   stalled_disk = 4,   // a sync or a read does not end
   failed_disk = 5,    // a write has failed: this is the last message of the store (DG5)
+  old_image = 6,      // it has lost acknowledged entries (N8). Only probes report this: peers would take the store for slow
 };
 
 constexpr const char* ailment_name(Ailment ailment) {
@@ -28,6 +29,7 @@ constexpr const char* ailment_name(Ailment ailment) {
     case Ailment::no_timestamps: return "no_timestamps";
     case Ailment::stalled_disk: return "stalled_disk";
     case Ailment::failed_disk: return "failed_disk";
+    case Ailment::old_image: return "old_image";
   }
   return "unknown";
 }

@@ -126,6 +126,7 @@ class Looker {
     if (depth == Depth::probes) {
       run_probes(loop_, gateway_ports_, health_);
       health_.faults = keeper::find_faults(health_);
+      keeper::add_stuck_replicas(health_, read_again(keeper::uneven_ranges(health_)));
     }
     return std::move(look_);
   }
@@ -182,6 +183,19 @@ class Looker {
       node.clock = seconds_of(status->wall_millis);
       health_.add_replicas(*status);
     }
+  }
+
+  /// DG7: only the replicas of these ranges, as they are now.
+  keeper::ClusterHealth read_again(std::vector<RangeId> ranges) {
+    keeper::ClusterHealth later;
+    if (ranges.empty()) return later;
+    std::vector<proto::NodeInfo> asked;
+    for (const auto& node : health_.nodes)
+      if (!node.silence) asked.push_back(node.info);
+    const proto::NodeStatusRequest request{.ranges = std::move(ranges), .keys = {}};
+    for (const auto& answer : admin_client_.ask(asked, request, keeper::answer_patience))
+      if (const auto* status = answer ? std::get_if<proto::NodeStatusReply>(&*answer) : nullptr) later.add_replicas(*status);
+    return later;
   }
 
   void read_upkeep() {

@@ -54,6 +54,7 @@ struct ProbedNodes : replica::test::StoreGroup {
       }
     }
     health.faults = keeper::find_faults(health);
+    keeper::add_stuck_replicas(health, survey());
     return health;
   }
 
@@ -190,4 +191,47 @@ TEST_CASE("DG5: peers remember that a disk has failed until its store is back") 
   nodes.kill(2);
   nodes.run(5s);
   CHECK(nodes.said() == "node 3 (3) is silent\n");
+}
+
+TEST_CASE("DG7: a replica that stays behind is named though its range is not probed, and one that advances is not") {
+  ProbedNodes nodes{20};
+  const auto probed = keeper::probe_request(nodes.survey(), keeper::Party::Role::node).ranges;
+  const RangeId range{20};
+  REQUIRE(std::ranges::count(probed, range, &proto::ProbedRange::range) == 0);
+  const size_t leader = nodes.leader(range).value(), follower = (leader + 1) % 3;
+  nodes.loses = [&](size_t, size_t to, const proto::PeerMessage& message) { return to == follower && message.range == range; };
+  nodes.members[leader].store->append_noop(range, nodes.now);
+  nodes.run(100ms);
+  CHECK(nodes.said() == "a replica on node " + std::to_string(follower + 1) + " is behind, and does not catch up\n");
+  keeper::ClusterHealth behind = nodes.survey();
+  CHECK(keeper::uneven_ranges(behind) == std::vector{range});
+  nodes.loses = {};
+  nodes.run(2s);
+  keeper::add_stuck_replicas(behind, nodes.survey());
+  CHECK(behind.faults.empty());
+}
+
+TEST_CASE("a range whose probe commits nowhere is critical") {
+  ProbedNodes nodes;
+  nodes.loses = [](size_t, size_t, const proto::PeerMessage& message) {
+    const auto* raft = std::get_if<proto::RaftMessage>(&message.body);
+    return raft != nullptr && std::holds_alternative<proto::AppendEntries>(raft->body);
+  };
+  CHECK(nodes.said().starts_with("!! range 1 takes no writes\n"));
+}
+
+TEST_CASE("N8: a node that has returned from an old image is named for half a minute") {
+  ProbedNodes nodes;
+  const size_t leader = nodes.leader().value(), follower = (leader + 1) % 3;
+  const auto log = nodes.members[follower].log;
+  nodes.members[leader].store->append_noop(RangeId{1}, nodes.now);
+  nodes.run(2s);
+  nodes.kill(follower);
+  nodes.members[follower].log = log;
+  nodes.start(follower);
+  nodes.run(2s);
+  CHECK(nodes.said() ==
+        "node " + std::to_string(follower + 1) + " has returned from an old image, and votes only after catching up\n");
+  nodes.run(30s);
+  CHECK(nodes.said().empty());
 }
