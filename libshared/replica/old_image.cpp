@@ -34,11 +34,9 @@ void OldImage::look_at(const Replica& replica) {
 void OldImage::notice(RangeId range) {
   if (!proven_.insert(range).second || is_recent()) return;
   shown_until_ = turn_.now + shown_after_doubt;
-  const NodeId node = outbox_.self().node;
-  turn_.warnings.push_back(
-      fmt::format("this store has returned from an old image: it has lost entries{} that it had acknowledged, and votes again "
-                  "when it has caught up",
-                  node ? fmt::format(" of range {}", range.value) : ""));
+  turn_.warnings.emplace_back(
+      "this store has returned from an old image: it has lost entries that it had acknowledged, "
+      "and votes again when it has caught up");
   if (!DDB_KEEPS("N8")) return;
   for (const auto& [id, replica] : replicas_) {
     replica->raft().doubt();
