@@ -83,6 +83,10 @@ test_expect_success 'no seed finds a violation while single links break, disks s
 	"$test_build/sim" --gray --seeds "$(seeds 24)" && "$test_build/sim" --gray --locks --clocks --seeds "$(seeds 12)"
 '
 
+test_expect_success 'servers that return to an image of their running machine catch up, and no write is lost (N8)' '
+	"$test_build/sim" --images --seeds "$(seeds 12)"
+'
+
 test_expect_success 'a seed replays exactly' '
 	"$test_build/sim" --seed 7 --trace >one 2>&1 &&
 	"$test_build/sim" --seed 7 --trace >two 2>&1 &&

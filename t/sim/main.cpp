@@ -36,6 +36,7 @@ int mutate(sim::SeedsOptions options, const std::string& rule) {
   options.run.shared_rows |= rule.starts_with("CV");
   options.run.guesses |= rule.starts_with("PF") || rule == "P23";
   options.run.riders |= rule.starts_with("P18") || rule.starts_with("P19") || rule.starts_with("P20") || rule.starts_with("P22");
+  options.run.images |= (rule.starts_with("L6") && rule != "L6.round") || rule.starts_with("L7") || rule.starts_with("N8");
   options.run.clocks |= rule.starts_with("RC");
   options.run.false_clocks |= rule == "RC1.ceiling" || rule.starts_with("RC2") || rule.starts_with("RC6") || rule == "RC10";
   const auto result = sim::run_seeds(options);
@@ -77,6 +78,7 @@ int main(int argc, char** argv) {
   app.add_flag("--guesses", one.guesses, "some transactions prefetch and lock rows, mostly the wrong ones");
   app.add_flag("--riders", one.riders, "commits are finished in later entries, and queries do not ask the oracle");
   app.add_flag("--gray", one.gray, "broken links, slow disks, starved processes and false dates come and go as well");
+  app.add_flag("--images", one.images, "in place of the usual faults, servers return to images of their running machines");
   app.add_flag("--liveness", one.liveness, "such faults stay for good but spare a majority, and all clients must make progress");
   app.add_option("--cell", one.cell, "run this cell of t/gray-failures.txt, such as cut:gateway:range-leader")->excludes("--liveness");
   app.add_flag("--restful", one.restful, "count it as a violation if upkeep does not come to rest");

@@ -290,6 +290,13 @@ void Process::swap_in_old_copy() {
   if (!swapped_) old_copy_.reset();
 }
 
+void Process::return_to_image() {
+  crash(true);
+  require(image_ && image_->incarnation == disk_.incarnation, "an image of an earlier life is an old copy (A6)");
+  disk_ = *std::exchange(image_, std::nullopt);
+  world_.set_back.insert(disk_.store);
+}
+
 void Process::tick() {
   if (world_.now() < timers_late_until_) return world_.after(timers_late_until_ - world_.now(), alive([this] { tick(); }));
   core_->tick(local_now(), wall_millis());
@@ -303,6 +310,9 @@ void Process::turn() {
   core_->worked(options_.turn_time, local_now());
   auto out = core_->take();
   require(!out.failed, options_.name + " failed: " + (out.failed ? out.failed->message : ""));
+  if (core_->is_from_old_image() && !world_.set_back.contains(disk_.store))
+    violate(options_.name + " has lost what it had acknowledged (L7, M2)");
+  if (!out.warnings.empty()) check_fences();
   observer_.look(disk_.store, *core_);
   send(std::move(out.messages));
   write_next();
@@ -319,6 +329,16 @@ void Process::turn() {
   }
   maybe_flush();
   settle_later();
+}
+
+/// L6. A store logs the first fence around each peer.
+void Process::check_fences() const {
+  for (const auto& [range, replica] : core_->replicas()) {
+    for (const auto& member : replica->descriptor().replicas) {
+      const bool is_wronged = replica->raft().is_fenced(member.id) && !world_.set_back.contains(member.store);
+      require(!is_wronged, options_.name + " has fenced off a member that has lost nothing (L6)");
+    }
+  }
 }
 
 void Process::settle_later() {

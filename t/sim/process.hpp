@@ -69,6 +69,10 @@ class Process final : private ddb::env::SnapshotFiles {
     old_copy_.reset();
     registered_ = {};
   }
+  /// N8: copies the disk of the running process.
+  void take_image() { image_ = disk_; }
+  /// Ends the process, and sets its disk back to the image, which must be of this life.
+  void return_to_image();
   void stall_disk(Duration length) { disk_.stalled = world_.now() + length; }
   void slow_disk(Duration delay) { disk_.delay = delay; }
   void fill_disk(bool full) { disk_.full = full; }
@@ -132,6 +136,7 @@ class Process final : private ddb::env::SnapshotFiles {
   void fetch(std::function<void()> done);
   void tick();
   void turn();
+  void check_fences() const;
   void settle_later();
   void receive(Endpoint from, const ddb::proto::Packet& packet);
   void forward(Endpoint from, Endpoint to, const ddb::proto::Packet& packet);
@@ -195,6 +200,7 @@ class Process final : private ddb::env::SnapshotFiles {
   bool flushing_ = false;
   std::optional<ddb::env::WriteBatch> flush_;  // under way
   Instant next_flush_{};
+  std::optional<Disk> image_;
 };
 
 }  // namespace sim

@@ -9,6 +9,7 @@
 #include "gray_faults.hpp"
 #include "guesses.hpp"
 #include "guest.hpp"
+#include "images.hpp"
 #include "leftovers.hpp"
 #include "liveness.hpp"
 #include "lock_pairs.hpp"
@@ -61,11 +62,11 @@ class Run {
       const bool spares_oracle = clocks_ && world_.chance(0.6);
       if (spares_oracle) misfortune_->spare_oracle();
       if (clocks_) world_.run_until(world_.now() + 3s);  // until they have begun
-      misfortune_->begin();
+      if (!options_.images) misfortune_->begin();
       if (options_.gray) begin_gray_faults();
       if (clocks_) clocks_->begin(make_probes());
       if (world_.chance(0.6)) splitter_->begin();
-      if (world_.chance(0.6) && !spares_oracle) changer_->begin();
+      if (world_.chance(0.6) && !spares_oracle && !options_.images) changer_->begin();
       if (world_.chance(0.6)) mover_->begin();
       if (has_prices() || (options_.ahead && world_.chance(0.7))) foresight_->begin();
       if (has_prices()) splitter_->keep_split(Prices::key);
@@ -76,7 +77,9 @@ class Run {
       for (size_t i = 0; !options_.busy && i < caretakers_.size(); ++i) caretakers_[i]->begin();
       if (guest_) guest_->begin();
       if (oracle_loss_) oracle_loss_->begin();
-      world_.run_until(world_.now() + std::chrono::seconds{options_.seconds});
+      const std::chrono::seconds length{options_.seconds};
+      if (options_.images) result.tally[faults] = Images{world_, network_, processes_, options_.trace}.run(length);
+      else world_.run_until(world_.now() + length);
       misfortune_->end();
       if (clocks_) clocks_->end();
       if (oracle_loss_) outlive_oracle();
@@ -96,7 +99,7 @@ class Run {
     }
     result.digest = world_.digest();
     result.tally[steps] = world_.steps();
-    result.tally[faults] = misfortune_->count();
+    result.tally[faults] += misfortune_->count();
     for (const auto& one : merges_) result.tally[merges] += one->merged();
     result.tally[upkeep] = care_.actions;
     result.tally[regional_timestamps] = clocks_ ? clocks_->real_time().regional() : 0;
@@ -657,6 +660,13 @@ class Run {
     watcher_->check(meta_, now);
   }
 
+  /// N8: a store may have forgotten a range that is merged afterwards. If it has voted there meanwhile, it keeps that vote (C1).
+  bool keeps_only_votes(const Process& process, const std::map<ddb::RangeId, ddb::proto::RangeDescriptor>& ranges) const {
+    return world_.set_back.contains(process.store()) && std::ranges::all_of(process.core()->replicas(), [&](const auto& at) {
+      return at.second->initialised() || (at.second->raft().hard_state().vote && !ranges.contains(at.first));
+    });
+  }
+
   /// Empty: every member of every range has applied the same, and who was one is gone. A store that was emptied is no member
   /// of anything.
   std::string replicas_apart() const {
@@ -673,6 +683,7 @@ class Run {
       if (process->is_oracle() || process->is_lost()) continue;
       if (!process->serving()) return process->name() + " does not serve";
       for (const auto& replica : process->core()->status().replicas) {
+        if (!replica.descriptor.id && keeps_only_votes(*process, newest)) continue;
         if (!replica.descriptor.id) return "a replica still waits for its range";
         const auto& range = newest.at(replica.descriptor.id);
         if (!ddb::proto::is_settled(range)) return "a change of replicas is not finished";

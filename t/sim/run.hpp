@@ -26,6 +26,7 @@ struct RunOptions {
   bool guesses = false;  // some transactions prefetch rows, mostly the wrong ones (PF1)
   bool riders = false;  // ranges take riders, and lone queries read transfers between them (P18 to P22)
   bool gray = false;  // the faults of t/gray-failures.txt come and go as well
+  bool images = false;  // in place of the usual faults, servers return to images of their running machines (N8)
   bool liveness = false;  // see liveness.hpp
   std::string cell{};  // see cell.hpp; empty: none
   bool trace = false; // tells faults on stderr

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -76,6 +77,7 @@ class World {
   Duration timeout(Duration hasty, Duration in_programs) const { return is_patient ? in_programs : hasty; }
   bool is_patient = false;
   uint64_t forwarded = 0;  // requests that a follower has passed on
+  std::set<ddb::StoreId> set_back;  // stores that have returned to an image (N8)
 
   ddb::Timestamp acknowledged;                               // the highest commit timestamp that a client has been told
   std::map<ddb::Bytes, ddb::Timestamp> acknowledged_by_key;  // the same for each written key
