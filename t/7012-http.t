@@ -4,7 +4,7 @@ test_seconds=900
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
-for program in curl jq; do command -v $program >/dev/null || test_skip_all "no $program"; done
+for program in curl jq sqlite3; do command -v $program >/dev/null || test_skip_all "no $program"; done
 
 # serve NAME [ddb-route's options]: sets $url.
 serve() {
@@ -60,6 +60,24 @@ test_expect_success 'PRAGMAs, messages and the names of parameters are those of 
 	fresh "\"INSERT INTO t VALUES (2, 0)\", \"PRAGMA query_only = 1\", \"DELETE FROM t\", {type: \"describe\", sql: \"SELECT ?2\"}, {type: \"close\"}" &&
 	holds "[.results[0, 2].error.message] == [\"UNIQUE constraint failed: t.n\", \"attempt to write a readonly database\"]" &&
 	holds "[.results[3].response.result.params[].name] == [null, \"?2\"]"
+'
+
+# The PRAGMAs of SQLite, and those that rights/verdicts.txt has to list. Some of SQLite's would act on the whole process if they were prepared.
+pragmas() {
+	{ sed -n '/^== pragma/,/^== [^p]/s/^for //p' "$top/t/rights/verdicts.txt" | tr ' ' '\n' && sqlite3 :memory: 'PRAGMA pragma_list'; } |
+		sort -u | sed 's/.*/PRAGMA &\nPRAGMA temp.&\nPRAGMA &(1)\nPRAGMA &(shown)/' | grep -v 'query_only(\|as_of_system_time(\|_tables(\|migration('
+	printf 'PRAGMA %s\n' type_check 'type_repair(shown)' 'spread_tables(shown)' transaction_id
+}
+
+test_expect_success 'describe gives each PRAGMA the columns that it returns, runs none, and finds syntax errors' '
+	fresh "\"CREATE TABLE shown (id INTEGER PRIMARY KEY, a UNIQUE)\"" && pragmas | jq -R . | jq -s . >all &&
+	fresh "($(cat all)[] | {type: \"describe\", sql: .}, .), \"DROP TABLE shown\", {type: \"close\"}" &&
+	jq --slurpfile all all "[.results as \$r | \$all[0] | to_entries[] | {sql: .value, told: \$r[2 * .key], ran: \$r[2 * .key + 1]} |
+		select(.ran.type == \"ok\") | (.told, .ran) |= .response.result.cols]" out >pairs &&
+	jq -e "map(select(.ran != [])) | length > 150" pairs && jq -c ".[] | select(.told != .ran)" pairs | test_cmp /dev/null - &&
+	fresh "{type: \"describe\", sql: (\"PRAGMA recursive_triggers = 1\", \"PRAGMA cache_size = 9\", \"SELEC 1\", \"CREATE TABLE (\", \"CREATE ROLE ann\")},
+		\"PRAGMA recursive_triggers\", \"PRAGMA cache_size\", {type: \"close\"}" &&
+	gives "[\"describe\",\"describe\",\"SQLITE_ERROR\",\"SQLITE_ERROR\",\"describe\",[\"0\"],[\"-2000\"],\"close\"]"
 '
 
 test_expect_success 'HR6: an idle stream without a transaction gives up its session, unless that has state, and goes on' '

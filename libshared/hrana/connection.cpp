@@ -4,8 +4,12 @@
 #include <utility>
 
 #include "sql/numbering/database_numbers.hpp"
+#include "sql/parse/access_statement.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/row/query.hpp"
+#include "sql/session/pragma.hpp"
+#include "sql/session/pragma_columns.hpp"
 
 namespace ddb::hrana {
 
@@ -13,6 +17,18 @@ namespace {
 
 /// Longer than an abandoned stream keeps the lock by default.
 constexpr Duration lock_patience = std::chrono::seconds{30};
+
+/// A session describes only what it plans, so it would not notice these. ALTER and BEGIN have forms that SQLite lacks.
+std::optional<sql::SqlError> unplanned_syntax_error(const sql::ParsedStatement& statement) {
+  using enum sql::StatementKind;
+  const sql::StatementKind kind = statement.head.kind;
+  if ((kind != other && kind != create && kind != drop) || sql::access_statement(statement) || statement.is(0, "TRUNCATE"))
+    return sql::pragma_syntax_error(statement);
+  const sql::PrivateDb db;
+  const auto tried = sql::Query::prepare(db.get(), statement.text);
+  if (tried || sql::sqlstate(tried.error()) != SqlState::syntax_error) return std::nullopt;
+  return sql::to_sql_error(tried.error());
+}
 
 struct Switch final : sql::RowSink {
   Result<void> columns(std::span<const sql::ColumnInfo> /*columns*/) override { return {}; }
@@ -159,7 +175,12 @@ sql::SqlResult<sql::StatementResult> Connection::execute_in_lost(std::string_vie
 
 sql::SqlResult<sql::Session::Description> Connection::describe(std::string_view text) {
   const auto session = session_.open();
-  return session ? (*session)->describe(text) : std::unexpected(session.error());
+  auto description = session ? (*session)->describe(text) : std::unexpected(session.error());
+  if (!description) return description;
+  const sql::ParsedStatement statement = sql::parse_statement(text);
+  if (auto wrong = unplanned_syntax_error(statement)) return std::unexpected(*std::move(wrong));
+  if (Pragmas::answers(statement.head.pragma)) description->columns = sql::sqlite_pragma_columns(statement);
+  return description;
 }
 
 sql::Prefetcher* Connection::prefetcher() {

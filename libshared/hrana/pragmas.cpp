@@ -13,13 +13,18 @@ void Pragmas::use(gateway::OpenDatabase& database, env::Kv& kv) {
   of_file_.use(database, kv, false);
 }
 
+bool Pragmas::answers(const sql::PragmaHead& pragma) {
+  return gateway::FilePragmas::has(pragma) || gateway::FilePragmas::is_remembered(pragma) || pragma.name == "locking_mode" ||
+         pragma.name == "busy_timeout" || pragma.name == "data_version";
+}
+
 Result<void> Pragmas::run(const sql::ParsedStatement& statement, sql::RowSink& rows) {
   const sql::PragmaHead& pragma = statement.head.pragma;
+  if (!answers(pragma)) return {};
   if (gateway::FilePragmas::has(pragma)) return of_file_.run(pragma, rows);
   if (pragma.name == "locking_mode") return run_in_memory("SELECT 'normal' AS locking_mode", rows);
   if (pragma.name == "mmap_size") return run_in_memory("SELECT 0 AS mmap_size", rows);
-  if (gateway::FilePragmas::is_remembered(pragma) || pragma.name == "busy_timeout") return run_in_memory(statement.text, rows);
-  if (pragma.name != "data_version") return {};
+  if (pragma.name != "data_version") return run_in_memory(statement.text, rows);
   const auto now = kv_->now();
   const auto version = now ? data_version_.look(*kv_, *now, database_->catalog().schema()) : std::unexpected(now.error());
   return version ? run_in_memory(fmt::format("SELECT {} AS data_version", *version), rows) : std::unexpected(version.error());

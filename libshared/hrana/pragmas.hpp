@@ -16,6 +16,8 @@ class Pragmas {
   void use(gateway::OpenDatabase& database, env::Kv& kv);
   /// Does nothing for a PRAGMA that the session answers. Errors: of env::KvTxn and of `rows`.
   Result<void> run(const sql::ParsedStatement& statement, sql::RowSink& rows);
+  /// Whether run() answers it. Its columns are then SQLite's.
+  static bool answers(const sql::PragmaHead& pragma);
   void add_tables(sqlite3* db) { of_file_.add_tables(db); }
 
  private:

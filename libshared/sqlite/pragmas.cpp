@@ -4,7 +4,6 @@
 #include <array>
 #include <charconv>
 
-#include "sql/parse/group_request.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/read/list_table.hpp"
 #include "sqlite/query_rows.hpp"
@@ -180,8 +179,7 @@ sql::SqlResult<sql::StatementResult> run_vacuum(const Statement& statement, Answ
 
 bool returns_rows(const sql::PragmaHead& pragma) {
   return !pragma.assigns || std::ranges::count(with_subject, pragma.name) > 0 || pragma.name == "busy_timeout" ||
-         pragma.name == "journal_mode" || pragma.name == "locking_mode" || pragma.name == "wal_checkpoint" ||
-         sql::is_group_request(pragma);
+         pragma.name == "journal_mode" || pragma.name == "locking_mode" || pragma.name == "wal_checkpoint";
 }
 
 }  // namespace ddb::sqlite

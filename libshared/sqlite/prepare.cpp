@@ -135,14 +135,13 @@ sql::SqlResult<void> describe(Statement& statement, const sql::ParsedStatement& 
   if (is_lone_call(connection, parsed)) statement.instead = run_lone_call;
   if (parsed.head.kind == sql::StatementKind::alter) statement.instead = run_alter_table;
   if (parsed.head.kind != sql::StatementKind::pragma) return {};
-  if (sql::DatabaseNumbers::has(parsed.head.pragma)) {
-    if (!statement.writes) statement.about.columns = {{parsed.head.pragma.name, ""}};
-    return {};
-  }
+  if (sql::DatabaseNumbers::has(parsed.head.pragma)) return {};
   statement.instead = [](const Statement& self, Answer& answer) { return run_pragma(self.connection, self.sql, answer); };
-  // The columns of a PRAGMA are known once it has run.
+  if (statement.ignored) statement.about.columns.clear();
+  // The columns of a PRAGMA that the session does not answer are known once it has run.
   Answer answer;
-  if (!statement.ignored && returns_rows(parsed.head.pragma) && statement.instead(statement, answer))
+  if (!statement.ignored && statement.about.columns.empty() && returns_rows(parsed.head.pragma) &&
+      statement.instead(statement, answer))
     statement.about.columns = answer.columns();
   return {};
 }

@@ -131,11 +131,13 @@ SqlResult<std::shared_ptr<Statement>> Planner::inner_query(const std::string& qu
 }
 
 SqlResult<void> Planner::describe(Statement& statement) {
-  if (const auto* show = std::get_if<ShowCommand>(&statement.command); show != nullptr && !sql::equal_nocase(show->name, "all")) {
-    statement.columns = {{shown_setting(state_.settings, show->name), "text"}};
+  if (const auto* show = std::get_if<ShowCommand>(&statement.command); show != nullptr) {
+    if (sql::equal_nocase(show->name, "all"))
+      statement.columns = {{"name", "text"}, {"setting", "text"}, {"description", "text"}};
+    else statement.columns = {{shown_setting(state_.settings, show->name), "text"}};
   }
   const bool has_plan = (statement.kind >= StatementKind::select && statement.kind <= StatementKind::erase) ||
-                        statement.kind == StatementKind::explain;
+                        statement.kind == StatementKind::explain || statement.kind == StatementKind::pragma;
   const std::string_view word = std::string_view{statement.text}.substr(0, statement.text.find_first_of(" \t\r\n;"));
   if (statement.kind == StatementKind::other && statement.is_sql() && !sql::equal_nocase(word, "ATTACH") &&
       !sql::equal_nocase(word, "DETACH")) {

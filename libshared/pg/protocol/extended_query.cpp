@@ -2,11 +2,34 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "pg/protocol/binary_records.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg {
+
+namespace {
+
+/// The cursor whose rows the statement returns; nullptr: it is no FETCH, or there is no such cursor.
+const Portal* fetched_cursor(Portals& portals, const Statement& statement) {
+  const auto* const fetch = std::get_if<FetchCommand>(&statement.command);
+  return fetch == nullptr || fetch->move ? nullptr : portals.find(fetch->cursor).value_or(nullptr);
+}
+
+std::vector<Field> fields_of_cursor(const Portal& cursor) {
+  if (cursor.started || !cursor.statement->columns) return cursor.fields();
+  return fields_of(*cursor.statement, *cursor.statement->columns, cursor.formats, {});
+}
+
+/// A cursor keeps its rows as messages, in the format that it was declared with.
+bool has_formats(const Portal& cursor, const Formats& formats) {
+  const auto is_binary = [](const Formats& all) { return std::ranges::count(all, Format::binary) > 0; };
+  return is_binary(cursor.formats) == is_binary(formats);
+}
+
+}  // namespace
 
 SqlResult<std::vector<sql::Parameter>> parameters_of(const Bind& message, const Statement& statement, const SessionState& state) {
   const auto& types = statement.parameter_types;
@@ -67,7 +90,7 @@ SqlResult<void> ExtendedQuery::describe(const Describe& message, const Message* 
     if (!portal) return std::unexpected(portal.error());
     Statement& statement = prepared_.meant(*(*portal)->statement);
     if (!statement.columns || statement.columns->empty()) {
-      if (std::holds_alternative<ShowCommand>(statement.command) || std::holds_alternative<FetchCommand>(statement.command)) (*portal)->describe = true;
+      if (std::holds_alternative<FetchCommand>(statement.command)) (*portal)->describe = true;
       else put_plain(output_.bytes(), 'n');
       return {};
     }
@@ -84,7 +107,8 @@ SqlResult<void> ExtendedQuery::describe(const Describe& message, const Message* 
   for (uint32_t& type : types) type = type == oid::unknown ? oid::text : type;
   put_parameter_description(output_.bytes(), types);
   Statement& statement = prepared_.meant(***prepared);
-  if (!statement.columns || statement.columns->empty()) put_plain(output_.bytes(), 'n');
+  if (const Portal* const cursor = fetched_cursor(portals_, statement)) tell_fields(statement, fields_of_cursor(*cursor));
+  else if (!statement.columns || statement.columns->empty()) put_plain(output_.bytes(), 'n');
   else tell_fields(statement, fields_of(statement, *statement.columns, {}, {}));
   return {};
 }
@@ -113,7 +137,13 @@ SqlResult<void> ExtendedQuery::execute(const Execute& message, bool alone) {
   if (auto may = planner_.may_run(*statement); !may) return may;
   if (auto held = portals_.hold_before(*statement); !held) return held;
   if (portal.started) return continue_portal(portal, rows_max);
-  if (const auto* copy = std::get_if<CopyCommand>(&statement->command); copy != nullptr && copy->from) return copy_.begin(*statement, *copy, false);
+  // A client that has only the statement's description reads the rows in the format that it has asked for.
+  const Portal* const cursor = portal.describe || statement->types.empty() ? nullptr : fetched_cursor(portals_, *statement);
+  if (cursor != nullptr && !has_formats(*cursor, portal.formats))
+    return refuse("0A000", "FETCH in another format than that of its cursor is not supported",
+                  "declare the cursor BINARY for binary rows, and only then");
+  if (const auto* copy = std::get_if<CopyCommand>(&statement->command); copy != nullptr && copy->from)
+    return copy_.begin(*statement, *copy, false);
   portal.started = true;
   const std::vector<sql::Parameter> parameters = std::move(portal.parameters);
   if (rows_max == UINT64_MAX) {  // it cannot be suspended

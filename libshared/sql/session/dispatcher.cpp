@@ -9,6 +9,7 @@
 #include "sql/read/as_of.hpp"
 #include "sql/schema_text/key_order_text.hpp"
 #include "sql/session/pragma.hpp"
+#include "sql/session/pragma_columns.hpp"
 #include "sql/session/route_explainer.hpp"
 #include "sql/session/type_commands.hpp"
 
@@ -209,6 +210,10 @@ SqlResult<std::vector<ColumnInfo>> Dispatcher::describe(const ParsedStatement& s
   if (auto settled = settle(); !settled) return std::unexpected(settled.error());
   if (auto known = catalog_.look_for(s.text); !known) return std::unexpected(to_sql_error(known.error()));
   if (const auto route = find_route(s)) return route_columns(route->analyze);
+  if (s.head.kind == StatementKind::pragma) {
+    name_.forget_if_committed();
+    return pragma_columns(s, block_.is_open(), name_.is_given());
+  }
   const bool has_plan =
       (s.head.kind >= StatementKind::select && s.head.kind <= StatementKind::erase) || s.head.kind == StatementKind::explain;
   if (!has_plan) return {};

@@ -68,6 +68,10 @@ void leave_out(const std::set<std::string>& hidden, const PragmaHead& pragma, Ou
 
 }  // namespace
 
+bool is_answered_by_sqlite(const PragmaHead& pragma) {
+  return std::ranges::count(of_schema, pragma.name) > 0 || std::ranges::count(of_connection, pragma.name) > 0;
+}
+
 /// Tables are modules, too, and so are those that nobody is to name.
 bool shows_module(const std::set<std::string>* hidden, const Value& name) {
   const auto* const text = std::get_if<std::string>(&name);
@@ -122,7 +126,7 @@ SqlResult<Outcome> run_pragma(const ParsedStatement& s, Executor& executor, bool
     return outcome;
   }
   Outcome outcome = outcome_of(s);
-  if (!about_schema && std::ranges::count(of_connection, name) == 0) return outcome;
+  if (!is_answered_by_sqlite(s.head.pragma)) return outcome;
   if (auto ran = collect(executor.workspace().db(), s.text, outcome); !ran) {
     return std::unexpected(to_sql_error(ran.error()));
   }

@@ -12,6 +12,9 @@ namespace ddb::sql {
 /// Runs a PRAGMA. Unknown ones return nothing, as in SQLite, so that scripts made for files go through.
 SqlResult<Outcome> run_pragma(const ParsedStatement& s, Executor& executor, bool in_transaction);
 
+/// Whether run_pragma() has SQLite answer it, on the shadow or on the session's connection.
+bool is_answered_by_sqlite(const PragmaHead& pragma);
+
 /// Runs any statement that reads the schema alone (PRAGMA table_info) on the shadow.
 SqlResult<Outcome> run_on_shadow(const ParsedStatement& s, Executor& executor);
 

@@ -15,6 +15,7 @@ class TransactionName : private SessionContext {
 
   /// Sets or shows the name, with the outcome that is known of it.
   SqlResult<Outcome> run_pragma(const ParsedStatement& s);
+  bool is_given() const { return named_ != nullptr; }
   /// Call it before each statement.
   void forget_if_committed() {
     if (named_ && named_->committed() && !block_.is_open() && !stack_.is_running()) use(nullptr);

@@ -6,6 +6,21 @@
 using namespace ddb;
 using namespace ddb::pg;
 
+TEST_CASE("FETCH, SHOW ALL and PRAGMA are described with their columns") {
+  Talk talk;
+  const auto described = [&](std::string_view sql) { return talk.ask(parse("", sql) + describe('S', "") + sync_point()); };
+  CHECK(described("SHOW ALL").contains("T name:25,setting:25,description:25\n"));
+  CHECK(described("PRAGMA index_info(i)").contains("T seqno:25,cid:25,name:25\n"));
+  CHECK(described("PRAGMA foreign_keys = OFF").contains("\nn\n"));
+  CHECK(talk.ask(parse("", "PRAGMA foreign_keys") + bound("", "") + describe('P', "") + execute("") + sync_point())
+            .contains("D 1\n"));
+  REQUIRE(does(talk, "BEGIN; DECLARE c CURSOR FOR SELECT 7 AS n"));
+  CHECK(described("MOVE c").contains("\nn\n"));
+  CHECK(described("FETCH c").contains("T n:23\n"));
+  CHECK(talk.ask(bound("", "") + execute("") + sync_point()).contains("D 7\n"));
+  CHECK(talk.ask(bound("", "", {}, Format::text, Format::binary) + execute("") + sync_point()).contains("E 0A000"));
+}
+
 TEST_CASE("a cursor's rows are computed when they are fetched") {
   Talk talk;
   CHECK(does(talk, "CREATE TABLE t (a int PRIMARY KEY); INSERT INTO t SELECT generate_series(1, 20)"));
