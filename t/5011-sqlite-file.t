@@ -37,6 +37,13 @@ test_expect_success 'ddb-route import takes a SQLite file, whatever its name, an
 	done
 '
 
+test_expect_success 'JSON functions in an index, a CHECK and a generated column do not keep a file from being read' '
+	sqlite3 json.db "CREATE TABLE doc (body CHECK (json_valid(body)), n AS (json_array_length(body))); CREATE INDEX by_type ON doc (json_type(body));
+		CREATE VIEW long AS SELECT n FROM doc WHERE n > 1; INSERT INTO doc VALUES (json_array(4, 5))" &&
+	ddb-route import --data json json.db && test "$(ddb-route --data json --no-header -c "SELECT n FROM long")" = 2 &&
+	ddb-dump --data json --sqlite json-back.db && ddb-route import --data json json-back.db 2>err && grep "with the same rows" err
+'
+
 test_expect_success 'a file that is cut short, or none of SQLite but for its name, is told before anything is in' '
 	head -c "$(($(stat -c %s shop.any) - 100))" shop.any >cut.db && test_expect_code 65 ddb-route import --data cut cut.db 2>err && grep "cut.db ends within a page: it is cut short" err &&
 	test "$(ddb-route --data cut --no-header -c "SELECT count(*) FROM sqlite_schema")" = 0 &&

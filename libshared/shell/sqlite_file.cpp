@@ -35,6 +35,13 @@ void add_unused_collation(void*, sqlite3* db, int, const char* name) {
   });
 }
 
+/// SQLite 3.40 does not mark its JSON functions as harmless, and calls an untrusted schema malformed that has one in an index, a CHECK or
+/// a generated column. This connection only reads and has no function but SQLite's own, and with its views off nothing else of the file runs.
+bool trust_expressions(sqlite3* db) {
+  return sqlite3_db_config(db, SQLITE_DBCONFIG_ENABLE_VIEW, 0, nullptr) == SQLITE_OK &&
+         sqlite3_db_config(db, SQLITE_DBCONFIG_TRUSTED_SCHEMA, 1, nullptr) == SQLITE_OK;
+}
+
 /// Finds the collations that ddb lacks, and puts `substitute` in their place unless that is empty.
 void find_own_collations(SqliteObject& object, const std::string& substitute) {
   const sql::ParsedStatement s = sql::parse_statement(object.sql);
@@ -110,9 +117,12 @@ Result<std::unique_ptr<SqliteFile>> SqliteFile::open_copy(const std::string& nam
 }
 
 Result<void> SqliteFile::take_snapshot() {
+  const auto runs = [&](const char* sql) { return sqlite3_exec(db_, sql, nullptr, nullptr, nullptr) == SQLITE_OK; };
   // The first look takes the snapshot that BEGIN promises.
-  for (const char* sql : {"PRAGMA trusted_schema = OFF", "BEGIN", "SELECT count(*) FROM sqlite_schema"})
-    if (sqlite3_exec(db_, sql, nullptr, nullptr, nullptr) != SQLITE_OK) return std::unexpected(trouble());
+  constexpr const char* look = "SELECT count(*) FROM sqlite_schema";
+  if (!runs("PRAGMA trusted_schema = OFF; BEGIN")) return std::unexpected(trouble());
+  if (!runs(look) && (sqlite3_errcode(db_) != SQLITE_CORRUPT || !trust_expressions(db_) || !runs(look)))
+    return std::unexpected(trouble());
   // SQLite minds pages that are missing, and takes a part of one for zeros: rows that nobody wrote.
   const auto page = setting("page_size");
   if (!page) return std::unexpected(page.error());
