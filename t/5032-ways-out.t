@@ -107,6 +107,17 @@ test_expect_success 'a dump into another database' '
 	psql -Xq "$DDB_PG" -c "CREATE DATABASE loaded" && ddb-dump --database "$source" >dump.sql && ddb-route --database loaded <dump.sql && is_whole dump loaded ""
 '
 
+test_expect_success 'pg_dump writes the same under ddb.strict, and its definitions and rights load, with and without a role' '
+	for strict in off on; do
+		PGOPTIONS="-c ddb.strict=$strict" pg_dump "${DDB_PG%/*}/$source" >whole.sql && sed "/^.restrict/d; /^.unrestrict/d" whole.sql >$strict.sql || return
+	done && grep setval on.sql && test_cmp off.sql on.sql &&
+	psql -Xq "$DDB_PG" -c "CREATE ROLE chief SUPERUSER LOGIN" -c "CREATE DATABASE of_nobody" -c "CREATE DATABASE of_chief" &&
+	for user in nobody chief; do
+		(export PGUSER=$user PGOPTIONS="-c ddb.strict=on" && pg_dump --schema-only "${DDB_PG%/*}/$source" >schema.sql &&
+			psql -Xq -v ON_ERROR_STOP=1 -f schema.sql "${DDB_PG%/*}/of_$user") || return
+	done
+'
+
 test_expect_success 'one database, under another name' '
 	ddb-backup restore saved --to "$moment" --database "$source" --as again && is_whole database again ""
 '

@@ -116,6 +116,38 @@ test_expect_success 'a role dumps what was made before there were roles' '
 	grep "^ALTER TABLE public.item OWNER TO pg_database_owner" owned.sql
 '
 
+# round_trip ROLE FROM TO: under ddb.strict, the dump loads, and the copy has the same one.
+round_trip() (
+	export PGUSER="$1" PGOPTIONS='-c ddb.strict=on' && pg_dump --dbname="$2" >first.sql && sql --dbname="$3" --file=first.sql >out &&
+		pg_dump --dbname="$3" >second.sql && same first.sql | grep -v ' OWNER TO \|Owner: ' >a && same second.sql | grep -v ' OWNER TO \|Owner: ' >b &&
+		test_cmp a b && grep "setval('public.kind_id_seq', [23], true)" a && grep "setval('shop.sale_id_seq', [12], true)" a
+)
+
+test_expect_success 'under ddb.strict, an ordinary owner dumps and loads all of it, and a superuser what has no owner' '
+	sql --username=boss -c "CREATE ROLE owner LOGIN" -c "CREATE DATABASE own OWNER owner" -c "CREATE DATABASE own_copy OWNER owner" \
+		-c "CREATE DATABASE heir OWNER owner" &&
+	PGOPTIONS="-c ddb.strict=on" sql --username=owner --dbname=own --file=shop.sql && round_trip owner own own_copy &&
+	round_trip boss copy heir && grep "^ALTER TABLE public.item OWNER TO owner" second.sql
+'
+
+test_expect_success 'a sequence is read by its schema, whatever the path has' '
+	test "$(answer "CREATE SEQUENCE twin START 3; CREATE SEQUENCE shop.twin START 7; SET search_path = shop; SELECT last_value FROM public.twin")" = 3
+'
+
+dump_as() { # ROLE DATABASE
+	ddb-dump -r "$DDB_RPC" -U "$1" --database "$2" >mine.sql 2>err || ! cat err
+}
+
+test_expect_success 'ddb-dump -r gives an ordinary role what it may read, with the types and schemas of that' '
+	sql --username=boss -c "CREATE ROLE reader LOGIN" -c "CREATE DATABASE small OWNER owner" -c "CREATE DATABASE read" &&
+	sql --username=owner --dbname=small -c "CREATE TABLE plain (a int); INSERT INTO plain VALUES (1)" && dump_as owner small && grep "INTO plain" mine.sql &&
+	dump_as owner own && ddb-dump --database own | test_cmp - mine.sql &&
+	sql --username=owner --dbname=own -c "GRANT SELECT ON kind, item, shop.sale TO reader; GRANT INSERT ON note TO reader; GRANT USAGE ON ticket TO reader" &&
+	dump_as reader own && grep "left out.*table note" err && ddb-route --database read mine.sql &&
+	test "$(sql --dbname=read -At -c "SELECT s.item, pg_typeof(i.feels) FROM shop.sale s JOIN item i ON i.id = s.item")" = "2|mood" &&
+	sql --username=owner --dbname=own -c "GRANT SELECT ON visit TO reader" && ! dump_as reader own && grep "row-level security" err
+'
+
 # What pg_dump 17 and 18 write, and 15 does not.
 cat >newer.sql <<\EOF
 SET transaction_timeout = 0;

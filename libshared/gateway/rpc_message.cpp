@@ -341,8 +341,10 @@ Bytes encode_schema(uint32_t id, const sql::Schema& schema, const std::set<std::
   sql::SchemaChanges all;
   for (const auto& [object, table] : schema.tables)
     if (is_told(table.name)) all.tables.push_back(table);
+  // Everybody may use types, schemas, extensions and collations, and a dump of a table needs them. A function stays hidden, because a dump
+  // would lack its owner.
   for (const auto& [object, view] : schema.objects())
-    if (is_told(view.name)) all.objects.push_back(view);
+    if (is_told(view.name) || (!schema.views.contains(object) && !schema.routines.contains(object))) all.objects.push_back(view);
   for (const auto& [object, trigger] : schema.triggers)
     if (is_told(trigger.table)) all.triggers.push_back(trigger);
   Bytes bytes;

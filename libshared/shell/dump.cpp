@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "shell/portable_table.hpp"
@@ -16,6 +17,8 @@
 #include "sql/read/virtual_table.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema_text/key_order_text.hpp"
+#include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/sequence_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/write/routines.hpp"
 
@@ -32,6 +35,7 @@ class Dump {
 
   Result<void> run() {
     if (auto found = find_all(); !found) return found;
+    if (options_.unreadable && options_.tables.empty()) find_unreadable();
     const std::map<uint64_t, std::string> first = needed_by_rows();
     for (const auto& [id, sql] : first)
       if (auto told = sink_.statement(sql); !told) return told;
@@ -121,7 +125,9 @@ class Dump {
   }
 
   bool wanted(std::string_view name) const {
-    return options_.tables.empty() || std::ranges::any_of(options_.tables, [&](const auto& one) { return sql::same_name(one, name); });
+    if (unreadable_.contains(sql::to_lower(name))) return false;
+    return options_.tables.empty() ||
+           std::ranges::any_of(options_.tables, [&](const auto& one) { return sql::same_name(one, name); });
   }
 
   Result<void> find_all() const {
@@ -130,6 +136,19 @@ class Dump {
         return fail(Code::not_found, "there is no table or view " + name, "SELECT name FROM sqlite_schema lists them");
     }
     return {};
+  }
+
+  /// A table with row-level security ends the dump instead, since the role may expect its own rows of it.
+  void find_unreadable() {
+    for (const auto& [id, table] : schema_->tables) {
+      if (table.text || sql::Sequence::of(table)) continue;
+      const auto planned = session_.describe(row_columns(table).select);
+      if (planned || planned.error().sqlstate != SqlState::insufficient_privilege ||
+          sql::RowSecurity::of(*schema_, table.name).enabled)
+        continue;
+      unreadable_.insert(sql::to_lower(table.name));
+      options_.unreadable("left out, because this role may not read all its columns: table " + table.name);
+    }
   }
 
   /// A CHECK may call a user's function. That may use types and schemas.
@@ -175,7 +194,7 @@ class Dump {
   Result<void> whole(const sql::Table& table) {
     if (table.text && table.text->content != sql::Content::own) return dump_token_index(session_, table, sink_);
     auto told = sink_.statement(sql::with_key_orders_hidden(table.sql));
-    if (told) told = rows(table);
+    if (told && !sql::Sequence::of(table)) told = rows(table);  // a sequence has none, and most roles may only draw from it
     return told && table.text ? dump_rank(session_, table, sink_) : told;
   }
 
@@ -237,7 +256,9 @@ class Dump {
 
   /// They are those of today: no id may be given twice. SQLite ignores the PRAGMA.
   Result<void> sequences() {
-    const auto of_sqlite = counters("SELECT name, seq FROM sqlite_sequence");
+    // As in SQLite, an ordinary role finds sqlite_sequence only beside such a table.
+    const bool has_counters = std::ranges::any_of(schema_->tables, [](const auto& entry) { return entry.second.autoincrement; });
+    const auto of_sqlite = has_counters ? counters("SELECT name, seq FROM sqlite_sequence") : Counters{};
     if (!of_sqlite) return std::unexpected(of_sqlite.error());
     for (const auto& [name, last] : *of_sqlite) {
       const std::string text = sql::quote_text(name);
@@ -256,6 +277,7 @@ class Dump {
   DumpSink& sink_;
   const std::shared_ptr<const sql::Schema> schema_;
   std::map<uint64_t, sql::Table> portable_;  // by id
+  std::set<std::string> unreadable_;         // tables, in lower case
   uint64_t rows_ = 0;
 };
 

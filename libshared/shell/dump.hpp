@@ -35,6 +35,8 @@ struct DumpOptions {
   std::function<void(uint64_t rows)> progress = {};  // after each row; may be empty
   /// If it is set, the dump is for stock SQLite (portable_table.hpp), and this hears a line about each definition that is left out.
   std::function<void(const std::string& line)> left_out = {};
+  /// If it is set and `tables` is empty, this hears of each table that the role sees but may not read, and the dump goes on without it.
+  std::function<void(const std::string& line)> unreadable = {};
 };
 
 /// Tables with their rows, then what AUTOINCREMENT has given, then indexes, triggers and views, so that triggers do not

@@ -47,6 +47,7 @@ class Run {
     shell::DumpOptions options{.tables = arguments_.tables, .as_of = arguments_.as_of, .now = now};
     if (!arguments_.sqlite.empty() || isatty(STDOUT_FILENO) == 0) options.progress = [this](uint64_t rows) { progress_.update(rows); };
     if (!arguments_.sqlite.empty()) options.left_out = [this](const std::string& line) { context_.note(line); };
+    options.unreadable = [this](const std::string& line) { context_.note(line); };
     return options;
   }
 

@@ -173,7 +173,7 @@ std::string role_name(const Environment& environment, int64_t oid) {
   if (oid == database_owner || oid == public_owner(environment)) return "pg_database_owner";
   const sql::Role* const role = oid < role_oids ? nullptr : roles_of(environment).find(static_cast<uint64_t>(oid - role_oids));
   if (role != nullptr) return role->name;
-  return roles_of(environment).roles.empty() ? environment.user : "ddb";
+  return oid == catalog::owner || roles_of(environment).roles.empty() ? environment.user : "ddb";
 }
 
 codec::Value shown_access(const Environment& environment, const sql::Schema& schema, uint64_t object, uint32_t column) {

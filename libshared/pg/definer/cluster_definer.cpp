@@ -15,6 +15,7 @@
 #include "sql/access/password.hpp"
 #include "sql/access/rights.hpp"
 #include "sql/catalog/session_defaults.hpp"
+#include "sql/catalog/stored_access.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/access_statement.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -29,15 +30,34 @@ Value of_database(Result<Value> result) {
   return *std::move(result);
 }
 
+/// `by` is SQL.
+std::string with_role_replaced(const std::string& statement, const Node& root, std::string_view name, const std::string& by) {
+  sql::Edits edits{statement};
+  for (const Node* const role : nodes_with(root, "rolename"))
+    if ((*role)["rolename"].text() == name)
+      edits.replace(role->offset(), SourceText{statement}.behind_name(role->offset()), " " + by + " ");
+  return edits.apply();
+}
+
 /// A user who was let in without a role may name that user in a grant, as dumps name postgres.
 std::string with_current_user(const std::string& statement, std::string_view user) {
   const auto tree = Tree::of(statement);
   if (!tree || (!tree->root().is("GrantStmt") && !tree->root().is("AlterDefaultPrivilegesStmt"))) return statement;
-  sql::Edits edits{statement};
-  for (const Node* const role : nodes_with(tree->root(), "rolename"))
-    if ((*role)["rolename"].text() == user)
-      edits.replace(role->offset(), SourceText{statement}.behind_name(role->offset()), " CURRENT_USER ");
-  return edits.apply();
+  return with_role_replaced(statement, tree->root(), user, "CURRENT_USER");
+}
+
+/// Dumps name pg_database_owner for what has no owner. As SQL, the role that takes its place: the database's owner, or else the caller.
+std::string database_owner_in(const sql::Access& grants, const sql::Access* roles) {
+  const sql::Role* const owner = roles != nullptr ? roles->find(grants.owner_of(sql::the_database)) : nullptr;
+  return owner != nullptr ? sql::quote_name(owner->name) : "CURRENT_USER";
+}
+
+/// The same OWNER TO for `heir`. Empty: it is about the schema public, which belongs to the database's owner already.
+std::string given_to(const std::string& statement, const sql::Access& grants, const std::string& heir) {
+  const sql::ParsedStatement s = sql::parse_statement(statement);
+  const auto said = std::get<sql::request::AlterObject>(must(sql::parse_access(s)));
+  if (said.is_schema && said.object.name == "public" && grants.owner_of(sql::public_schema) == sql::everybody) return {};
+  return statement.substr(0, s.tokens.back().offset) + heir;
 }
 
 }  // namespace
@@ -162,6 +182,15 @@ void ClusterDefiner::own_database(const std::string& name, uint64_t role) {
 
 std::string ClusterDefiner::change_access(const AccessCommand& command, bool alone) {
   const auto access = state().roles();
+  const auto heir = [&] { return database_owner_in(*sql::access_of(*schema()), access.get()); };
+  if (command.owner == "pg_database_owner" && state().settings.parsed().strict) {
+    const std::string sql = given_to(command.sql, *sql::access_of(*schema()), heir());
+    return sql.empty() ? command.tag : change_access({.sql = sql, .tag = command.tag}, alone);
+  }
+  if (const auto tree = Tree::of(command.sql); tree && tree->root().is("AlterDefaultPrivilegesStmt")) {
+    const std::string sql = with_role_replaced(command.sql, tree->root(), "pg_database_owner", heir());
+    if (sql != command.sql) return change_access({.sql = sql, .tag = command.tag}, alone);
+  }
   // Dumps name the owners that there were elsewhere; where there are none of them it is whoever loads it.
   if (!command.owner.empty() && (!access || access->find(command.owner) == nullptr)) {
     if (state().settings.parsed().strict && command.owner != state().environment.user)
