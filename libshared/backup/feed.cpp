@@ -326,6 +326,12 @@ class Feed {
     if (auto looked = look(); !looked) return looked;
     if (*cursor) {
       position_ = **std::move(cursor);
+      if (options_.applied && position_.told > options_.applied)
+        return fail(
+            Code::refused,
+            fmt::format("the consumer was restored or has failed over: it has the changes up to {}, and was told those up to {}",
+                        shown(options_.applied), shown(position_.told)),
+            "remove " + options_.cursor + " to have them told again, if they are still kept");
       // Tables that the command line no longer names were not dropped.
       std::erase_if(position_.followed.tables, [&](const sql::Table& table) { return !is_wanted(table.name); });
       // The copy may compute a column by a function of sqlite3's shell, and would refuse its values.

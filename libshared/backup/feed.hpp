@@ -16,6 +16,7 @@ struct FeedOptions {
   std::string cursor{};               // a file that says where to go on, if it is there; empty: none
   Timestamp from{};                   // else the changes after this; zero: after now
   bool snapshot = false;              // else all rows first
+  Timestamp applied{};                // the consumer has the changes up to this; zero: as the cursor says
   bool sql = false;
   TypedJson typed{};      // of JSON lines; may be empty
   std::string command{};  // as Consumer's

@@ -17,7 +17,7 @@ int main(int argc, char** argv) {
 
   backup::ClusterArguments cluster;
   backup::FeedOptions options;
-  std::string from, hold = "25h", every = "100ms";
+  std::string from, applied, hold = "25h", every = "100ms";
   bool typed = false;
   cluster.add_to(tool)
       .option("-t,--table", options.tables, "only this table; can be repeated")
@@ -25,6 +25,7 @@ int main(int argc, char** argv) {
       .option("--from", from, "begin after this time: an age such as -10s, a date and time in UTC, or a timestamp; default: now")
       .flag("--snapshot", options.snapshot, "begin with all rows")
       .option("--cursor", options.cursor, "keep the position in this file, and go on from there if it exists")
+      .option("--applied", applied, "the consumer has the changes up to this time: refuse a cursor that has told later ones")
       .option("--hold", hold, "how long the cluster keeps the changes after the cursor once the feed has stopped")
       .flag("--sql", options.sql, "print SQL that keeps a copy in sqlite3; it begins with all rows, unless --from is given")
       .flag("--typed", typed, "print booleans, json, jsonb and arrays as JSON values")
@@ -44,6 +45,9 @@ int main(int argc, char** argv) {
       const auto moment = backup::read_moment(connection, "--from", from);
       if (!moment) return std::unexpected(moment.error());
       options.from = *moment;
+      const auto last = backup::read_moment(connection, "--applied", applied);
+      if (!last) return std::unexpected(last.error());
+      options.applied = *last;
       return backup::feed(connection, options);
     });
     if (!done && done.error().detail == backup::reader_gone) context.die_of(SIGPIPE);  // as any filter ends
