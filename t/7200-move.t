@@ -40,9 +40,9 @@ have_same_rows() {
 	done && test_cmp "rows of $pg" "rows of $ddb"
 }
 
-test_set_up 'PostgreSQL with an application, and a cluster' '
+test_set_up 'PostgreSQL with an application, and a strict cluster' '
 	postgres_up -c shared_preload_libraries=pg_stat_statements &&
-	cluster_up -m 1 && on "$ddb dbname=ddb" "CREATE DATABASE shop" && on "$ddb" "CREATE DATABASE other" &&
+	cluster_up --strict -m 1 && on "$ddb dbname=ddb" "CREATE DATABASE shop" && on "$ddb" "CREATE DATABASE other" &&
 	sql -d "$pg" -f "$top/t/move/shop.sql" -f "$top/t/move/changes.sql"
 '
 
@@ -128,6 +128,11 @@ test_expect_success 'finish sets the sequences, removes the slot, and ends follo
 
 test_expect_success 'both sides are equal' '
 	have_same_rows && test "$(on "$ddb" "INSERT INTO item DEFAULT VALUES RETURNING id")" = 70001
+'
+
+test_expect_success 'pg_dump of the strict database loads into PostgreSQL, with its sequences' '
+	pg_dump --dbname="$ddb" --exclude-schema=ddb_move >dump.sql && on "$pg" "CREATE DATABASE loaded" && sql -d "$pg dbname=loaded" -f dump.sql &&
+	(pg="$pg dbname=loaded" && have_same_rows && holds "$pg" "nextval(\$\$item_id_seq\$\$) > 70001")
 '
 
 test_expect_success 'changes flow back, each once' '

@@ -5,6 +5,7 @@
 
 #include "move/copy_rows.hpp"
 #include "move/follower.hpp"
+#include "move/history.hpp"
 #include "move/locale.hpp"
 #include "move/roles.hpp"
 #include "move/selection.hpp"
@@ -29,8 +30,8 @@ void store_plan(Move& move) {
   expect_no_other_move(move.postgres, move.state.name);
   const Fingerprint fingerprint = move.fingerprint();
   if (!move.job.keep_locale) give_locale(move.postgres, move.ddb, findings);
-  expect_none(findings, "fails");
   std::vector<Step> steps = role_steps(move.postgres, move.ddb, findings);
+  expect_none(findings, "fails");
   std::ranges::move(setting_steps(read_settings(move.job, findings), move.ddb), std::back_inserter(steps));
   std::ranges::move(dump_schema(move), std::back_inserter(steps));
   move.load_tables();
@@ -76,7 +77,6 @@ void copy_incomplete_tables(Move& move, cli::Output& out) {
 
 /// MV7: has the tables that were altered since their copy loaded again.
 void reopen_altered(Move& move) {
-  expect_slot(move.postgres, move.state.name, move.state.position);
   const std::vector<Table> altered = altered_tables(move);
   if (altered.empty()) return;
   expect_same_schema(stored_fingerprint(move.ddb), move.fingerprint(), true);
@@ -95,9 +95,11 @@ void continue_copy(Move& move, cli::Output& out) {
   if (move.state.position == 0) {
     publish(move.postgres, move.state.name, move.tables, move.selection);
     const Position position = create_slot(move.postgres, move.state.name);
+    add_history_columns(move.ddb);
     lock_state(move.ddb, move.state);
     move.state.position = position;
     write_position(move.ddb, move.state);
+    begin_history(move);
     move.ddb.run("COMMIT");
   }
   expect_slot(move.postgres, move.state.name, move.state.position);

@@ -97,8 +97,9 @@ Feed::Feed(const std::vector<std::string>& cluster, const std::string& database,
 
 /// ddb-changes saves its cursor when the command has succeeded, which waits for acknowledge() (MV1).
 std::unique_ptr<EventSource> Feed::stream(const std::string& cursor, Position position, FeedDecoder decoder) const {
+  const std::string last = std::to_string(position - 1);
   return std::make_unique<FeedStream>(
-      command({"--cursor", cursor, "--from", std::to_string(position - 1), "--exec", "cat && read -r applied <&1"}), position,
+      command({"--cursor", cursor, "--from", last, "--applied", last, "--exec", "cat && read -r applied <&1"}), position,
       std::move(decoder));
 }
 

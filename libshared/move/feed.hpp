@@ -14,6 +14,7 @@ class Feed {
   Feed(const std::vector<std::string>& cluster, const std::string& database, const std::string& name);
 
   /// The changes from `position` on, or earlier. The cluster keeps those after the file `cursor`, which is created if it is missing.
+  /// The stream throws if that file has passed changes from `position` on (MV11).
   std::unique_ptr<EventSource> stream(const std::string& cursor, Position position, FeedDecoder decoder) const;
   /// Lets the cluster forget the changes after `cursor`, and removes that file.
   void release(const std::string& cursor) const;

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/overloaded.hpp"
+#include "move/history.hpp"
 #include "move/slot.hpp"
 
 namespace ddb::move {
@@ -39,6 +40,7 @@ Follower::Follower(Move& move)
     source_ = move.feed().stream(move.state.cursor, state_.position, {move.tables, ignored});
   } else {
     for (const auto& row : target_.query("SELECT name, position FROM ddb_move.copied")) copied_at_[row[0]] = to_number(row[1]);
+    current_ = witness_ = read_witness(target_);
     source_ = stream_slot(move.job.postgres, state_.name, state_.position, move.tables);
   }
 }
@@ -92,6 +94,7 @@ void Follower::take(Event event) {
                         },
                         [&](const Reached& reached) {
                           if (std::exchange(current_counts_, false)) ++transactions_;
+                          witness_ = current_;
                           reached_ = std::max(reached_, reached.position);
                         }},
              event);
@@ -179,7 +182,8 @@ void Follower::commit(Position end) {
   const bool extends = !refused_.empty();
   if (extends) outlast_refused_rows();
   state_.position = reached_;
-  write_position(target_, state_);
+  if (move_.flows_back()) write_position(target_, state_);
+  else write_position_and_witness(target_, state_, witness_);
   target_.run("COMMIT");
   source_->acknowledge(reached_);
   begun_ = flushed_ = false;

@@ -52,6 +52,7 @@ class Follower {
 
   Position reached_;                                 // all transactions below are in the batch or in the target
   Begin current_;                                    // the source's latest transaction
+  Begin witness_;                                    // the latest one that has ended (MV11)
   bool current_counts_ = false;                      // it is open, and one of its changes was taken
   bool begun_ = false;                               // the target has an open transaction
   bool flushed_ = false;                             // that has a batch already, and should end soon

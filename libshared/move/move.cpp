@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "move/child.hpp"
+#include "move/history.hpp"
 #include "move/selection.hpp"
 
 namespace ddb::move {
@@ -28,7 +29,10 @@ Move::Move(const Job& the_job, Connection& the_postgres)
   load_tables();
 }
 
-Move::Move(const Job& the_job, Turn& turn, Fence& fence) : Move{the_job, turn.connection()} { fence.admit(state); }
+Move::Move(const Job& the_job, Turn& turn, Fence& fence) : Move{the_job, turn.connection()} {
+  fence.admit(state);
+  if (state.phase <= Phase::following && state.position != 0) expect_same_history(*this);
+}
 
 void Move::load_tables() {
   tables.clear();
@@ -83,6 +87,7 @@ std::vector<Step> dump_schema(Move& move) {
                                    "--no-password",     "--dbname",           with_tcp_timeouts(move.job.postgres)};
   for (const std::string& name : read_excluded(move.postgres, move.selection)) command.push_back("--exclude-table=" + name);
   const RelationNames late = read_late_relations(move.postgres, move.selection);
+  const std::string owner = move.postgres.value("SELECT datdba::regrole FROM pg_database WHERE datname = current_database()");
   const auto dump = [&](const char* section) {
     std::vector<std::string> words = command;
     words.insert(words.end(), {"--section", section});
@@ -90,7 +95,7 @@ std::vector<Step> dump_schema(Move& move) {
   };
   try {
     std::string pre_data = dump("pre-data");
-    return steps_of_dump(std::move(pre_data), dump("post-data"), late);
+    return steps_of_dump(std::move(pre_data), dump("post-data"), late, owner);
   } catch (Failure& failure) {
     failure.error.hint = "--pg-dump must name a pg_dump of the server's version or a later one";
     throw;

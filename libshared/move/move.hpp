@@ -13,7 +13,7 @@ namespace ddb::move {
 struct Move {
   /// For a command that changes nothing of a move: the state may be stale.
   Move(const Job& the_job, Connection& the_postgres);
-  /// Throws refused if the command has begun with another move.
+  /// Throws refused if the command has begun with another move, or if PostgreSQL has lost commits that ddb has (MV11).
   Move(const Job& the_job, Turn& turn, Fence& fence);
 
   /// True while changes flow from ddb to PostgreSQL.

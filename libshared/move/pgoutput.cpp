@@ -39,6 +39,12 @@ PgoutputDecoder::PgoutputDecoder(std::span<const Table> tables) {
     for (const Leaf& leaf : table.leaves) relations_[leaf.oid] = {&table, leaf.name};
 }
 
+PgoutputDecoder PgoutputDecoder::without_changes() {
+  PgoutputDecoder decoder{std::span<const Table>{}};
+  decoder.skips_changes_ = true;
+  return decoder;
+}
+
 Result<Event> PgoutputDecoder::decode(BytesView message) {
   Reader in{message};
   Result<Event> event;
@@ -57,7 +63,9 @@ Result<Event> PgoutputDecoder::decode(BytesView message) {
 
 Result<Event> PgoutputDecoder::decode_data(Reader& in) {
   constexpr uint64_t year_2000_us = 946'684'800'000'000;
-  switch (const char kind = in.letter()) {
+  const char kind = in.letter();
+  if (skips_changes_ && kind != 'B' && kind != 'C') return in.bytes(in.left()), Event{};
+  switch (kind) {
     case 'B': {
       in.expect(!std::exchange(in_transaction_, true));
       const Position commit = in.number(8);

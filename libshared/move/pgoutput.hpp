@@ -15,6 +15,8 @@ class PgoutputDecoder {
  public:
   /// `tables` must outlive the decoder and its events.
   explicit PgoutputDecoder(std::span<const Table> tables);
+  /// One that tells only where transactions begin and end, whatever their tables are.
+  static PgoutputDecoder without_changes();
 
   /// Errors, after which the stream is useless: bad_data; refused: a table is not as `tables` describes it.
   Result<Event> decode(BytesView message);
@@ -35,6 +37,7 @@ class PgoutputDecoder {
   static Row take_row(const Relation& relation, Reader& in, std::vector<size_t>& unchanged);
 
   std::map<uint32_t, Relation> relations_;  // by oid
+  bool skips_changes_ = false;
   bool in_transaction_ = false;
 };
 

@@ -23,8 +23,8 @@ constexpr const char* own_publications = "pg_catalog.pg_publication WHERE pubnam
 
 class SlotStream final : public EventSource {
  public:
-  SlotStream(const std::string& server, const std::string& name, Position position, std::span<const Table> tables)
-      : connection_{server, "replication", "database"}, decoder_{tables}, acknowledged_{position} {
+  SlotStream(const std::string& server, const std::string& name, Position position, PgoutputDecoder decoder)
+      : connection_{server, "replication", "database"}, decoder_{std::move(decoder)}, acknowledged_{position} {
     connection_.run("SET wal_sender_timeout = '10min'");  // nothing is sent while a statement runs in ddb
     connection_.run(fmt::format("START_REPLICATION SLOT {} LOGICAL {} (proto_version '1', publication_names {})",
                                 quote_name(name), lsn_text(position), quote_text(name)));
@@ -130,7 +130,7 @@ Position create_slot(Connection& postgres, const std::string& name) {
   return to_number(position);
 }
 
-void expect_slot(Connection& postgres, const std::string& name, Position position) {
+Position expect_slot(Connection& postgres, const std::string& name, Position position) {
   await_idle_slots(postgres);
   const Answer slot = postgres.query(
       fmt::format("SELECT wal_status, confirmed_flush_lsn - '0/0' FROM {} AND slot_name = {}", own_slots, quote_text(name)));
@@ -141,6 +141,7 @@ void expect_slot(Connection& postgres, const std::string& name, Position positio
   if (trouble != nullptr)
     stop(Code::refused, fmt::format("PostgreSQL's slot {} {}", name, trouble),
          "run ddb-move clean, and copy into a new database");
+  return to_number(slot[0][1]);
 }
 
 std::vector<std::string> drop_slots(Connection& postgres, const std::string& name) {
@@ -160,7 +161,18 @@ std::vector<std::string> drop_slots(Connection& postgres, const std::string& nam
 
 std::unique_ptr<EventSource> stream_slot(const std::string& server, const std::string& name, Position position,
                                          std::span<const Table> tables) {
-  return std::make_unique<SlotStream>(server, name, position, tables);
+  return std::make_unique<SlotStream>(server, name, position, PgoutputDecoder{tables});
+}
+
+Begin last_in_slot(const std::string& server, const std::string& name, Position from, Position end) {
+  SlotStream stream{server, name, from, PgoutputDecoder::without_changes()};
+  for (Begin last;;) {
+    const Event event = stream.next();
+    const auto* const transaction = std::get_if<Begin>(&event);
+    const auto* const reached = std::get_if<Reached>(&event);
+    if ((transaction != nullptr && transaction->commit >= end) || (reached != nullptr && reached->position >= end)) return last;
+    if (transaction != nullptr) last = *transaction;
+  }
 }
 
 Position begin_snapshot(const std::string& server, std::span<Connection> readers, std::span<const Table> tables) {

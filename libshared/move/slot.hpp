@@ -23,14 +23,18 @@ void publish(Connection& postgres, const std::string& name, std::span<const Tabl
 void withdraw_unidentified(Connection& postgres, const std::string& name);
 /// Creates the slot unless it exists, and returns its position. Waits for open transactions.
 Position create_slot(Connection& postgres, const std::string& name);
-/// Throws unless the slot still has all changes from `position` on.
-void expect_slot(Connection& postgres, const std::string& name, Position position);
+/// Throws unless the slot still has all changes from `position` on. Returns the position from which it has them.
+Position expect_slot(Connection& postgres, const std::string& name, Position position);
 /// Drops the slot and the publication of this name, or with an empty one those of all moves of the database. Returns what it has dropped.
 std::vector<std::string> drop_slots(Connection& postgres, const std::string& name);
 
 /// The changes from `position` on, by a connection of its own. `tables` must outlive it.
 std::unique_ptr<EventSource> stream_slot(const std::string& server, const std::string& name, Position position,
                                          std::span<const Table> tables);
+
+/// The last transaction that the slot has between its own position `from` and `end`, which its WAL must have passed; without one, zeros.
+/// The slot stays where it is.
+Begin last_in_slot(const std::string& server, const std::string& name, Position from, Position end);
 
 /// Begins a transaction on each of `readers`, all with one new snapshot of `tables`, and returns its exact position.
 /// Waits for open transactions, and takes a second slot meanwhile.

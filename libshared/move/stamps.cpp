@@ -73,7 +73,7 @@ void expect_no_unseen_change(Move& move, Follower& follower) {
   const Stamps stamps = read_stamps(postgres, move.state.name);
   for (const Table& table : tables) {
     if (!stamps.contains(table.name)) stop_stale(table, "is no longer published in full, so ddb may lack its changes");
-    move.job.note("comparing table " + table.name + ", which was altered in PostgreSQL");
+    move.job.note("comparing table " + table.name + ", which may have changed unseen in PostgreSQL");
     for (const auto& [row, how] : compare_sides(table, postgres, ddb, 1).differences)
       stop_stale(table,
                  fmt::format("has changes that PostgreSQL has not sent, as after ALTER COLUMN ... USING ({}: {})", row, how));

@@ -39,7 +39,8 @@ bool waits_for_finish(const pg::Node& statement, const RelationNames& late) {
          (constraint["skip_validation"] && late.contains(key_of(statement["relation"], {})));
 }
 
-void add_steps(const std::string& script, Stage stage, const RelationNames& late, std::vector<Step>& steps) {
+void add_steps(const std::string& script, Stage stage, const RelationNames& late, const std::string& database_owner,
+               std::vector<Step>& steps) {
   std::set<std::vector<std::string>> primary_keys;
   const pg::Node unparsed;  // ddb will say what is wrong with it
   for (const std::string_view sql : pg::split(script)) {
@@ -56,21 +57,25 @@ void add_steps(const std::string& script, Stage stage, const RelationNames& late
     // A comment follows its object.
     const bool waits =
         node.is("CommentStmt") ? !steps.empty() && steps.back().stage == Stage::finish : waits_for_finish(node, late);
+    const pg::Node& owner = (node.is("AlterOwnerStmt") ? node : change)["newowner"];
+    std::string text{sql};
+    if (owner["rolename"].text() == "pg_database_owner") text.replace(owner.offset(), std::string::npos, database_owner);
     steps.push_back(
         {.stage = waits   ? Stage::finish
                   : early ? Stage::tables
                           : stage,
-         .sql = std::string{sql.substr(pg::first_token(sql).offset)},
-         .names_roles = node.is("GrantStmt") || node.is("AlterDefaultPrivilegesStmt") || node.is("CreatePolicyStmt")});
+         .sql = text.substr(pg::first_token(sql).offset),
+         .names_roles = owner || node.is("GrantStmt") || node.is("AlterDefaultPrivilegesStmt") || node.is("CreatePolicyStmt")});
   }
 }
 
 }  // namespace
 
-std::vector<Step> steps_of_dump(std::string pre_data, std::string post_data, const RelationNames& late) {
+std::vector<Step> steps_of_dump(std::string pre_data, std::string post_data, const RelationNames& late,
+                                const std::string& database_owner) {
   std::vector<Step> steps;
-  add_steps(without_restrict(std::move(pre_data)), Stage::tables, late, steps);
-  add_steps(without_restrict(std::move(post_data)), Stage::indexes, late, steps);
+  add_steps(without_restrict(std::move(pre_data)), Stage::tables, late, database_owner, steps);
+  add_steps(without_restrict(std::move(post_data)), Stage::indexes, late, database_owner, steps);
   std::ranges::stable_sort(steps, {}, &Step::stage);
   return steps;
 }

@@ -27,7 +27,9 @@ struct Step {
 using RelationNames = std::set<std::vector<std::string>>;
 
 /// Takes the sections of a plain dump, and leaves out its session settings. `late`: the tables that are empty until finish. No I/O.
-std::vector<Step> steps_of_dump(std::string pre_data, std::string post_data, const RelationNames& late = {});
+/// `database_owner`: the role, as SQL, that gets the objects of pg_database_owner.
+std::vector<Step> steps_of_dump(std::string pre_data, std::string post_data, const RelationNames& late = {},
+                                const std::string& database_owner = "pg_database_owner");
 
 /// The start of a statement on one line, without comments or a password.
 std::string headline(std::string_view sql);

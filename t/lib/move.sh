@@ -30,10 +30,13 @@ refuses() {
 	status=$1 pattern=$2 && shift 2
 	test_expect_code "$status" ddb-move "$@" >out 2>err && grep -e "$pattern" err || ! cat out err
 }
+postgres_run() { # OPTION...
+	# shellcheck disable=SC2086
+	test_start postgres $as postgres -D postgresql -h 127.0.0.1 -p $((cluster_base + 99)) -k "" -F -c wal_level=logical -c jit=off \
+		-c shared_buffers=8MB "$@" && test_within 60 on "$pg dbname=postgres" "SELECT"
+}
 postgres_up() { # OPTION...
 	# shellcheck disable=SC2086
 	$as initdb --no-sync --username=postgres --auth=trust --encoding=UTF8 --locale=C postgresql >/dev/null &&
-		test_start postgres $as postgres -D postgresql -h 127.0.0.1 -p $((cluster_base + 99)) -k "" -F -c wal_level=logical -c jit=off \
-			-c shared_buffers=8MB "$@" &&
-		test_within 60 on "$pg dbname=postgres" "CREATE DATABASE shop"
+		postgres_run "$@" && on "$pg dbname=postgres" "CREATE DATABASE shop"
 }
