@@ -131,7 +131,8 @@ test_expect_success 'both sides are equal' '
 '
 
 test_expect_success 'pg_dump of the strict database loads into PostgreSQL, with its sequences' '
-	pg_dump --dbname="$ddb" --exclude-schema=ddb_move >dump.sql && on "$pg" "CREATE DATABASE loaded" && sql -d "$pg dbname=loaded" -f dump.sql &&
+	pg_dump --dbname="$ddb" --exclude-schema=ddb_move >dump.sql && on "$ddb" "SELECT count(*) FROM public.pg_stat_statements" &&
+	on "$pg" "CREATE DATABASE loaded" && sql -d "$pg dbname=loaded" -f dump.sql &&
 	(pg="$pg dbname=loaded" && have_same_rows && holds "$pg" "nextval(\$\$item_id_seq\$\$) > 70001")
 '
 

@@ -48,7 +48,7 @@ std::string with_current_user(const std::string& statement, std::string_view use
 
 /// Dumps name pg_database_owner for what has no owner. As SQL, the role that takes its place: the database's owner, or else the caller.
 std::string database_owner_in(const sql::Access& grants, const sql::Access* roles) {
-  const sql::Role* const owner = roles != nullptr ? roles->find(grants.owner_of(sql::the_database)) : nullptr;
+  const sql::Role* const owner = roles != nullptr ? roles->find(sql::database_owner(grants)) : nullptr;
   return owner != nullptr ? sql::quote_name(owner->name) : "CURRENT_USER";
 }
 

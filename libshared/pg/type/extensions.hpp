@@ -20,8 +20,8 @@ struct Extension {
 
   /// plpgsql, which is in every database.
   bool is_language() const { return name == "plpgsql"; }
-  /// The others are shown in pg_catalog, so that their names need no schema in a dump. PostgreSQL cannot install this one there.
-  bool is_in_public() const { return name == "pgcrypto"; }
+  /// The others are shown in pg_catalog, so that their names need no schema in a dump. PostgreSQL cannot install these there.
+  bool is_in_public() const { return name == "pgcrypto" || name == "pg_stat_statements"; }
   /// The name of its note.
   std::string note() const;
   /// Whether the schema has its note, or something that needs it.

@@ -23,7 +23,8 @@ const Common* common_named(const std::vector<Common>& commons, std::string_view 
 
 const SystemRelation* catalog_named(std::string_view space, const std::string& name) {
   if (space == "information_schema") return find_system_relation("information_schema." + name);
-  return space.empty() || space == "pg_catalog" ? find_system_relation(name) : nullptr;
+  const bool is_of_extension = space == "public" && name == "pg_stat_statements";  // pg_extension shows it there
+  return space.empty() || space == "pg_catalog" || is_of_extension ? find_system_relation(name) : nullptr;
 }
 
 Effects effects_through(const sql::View& view, const Context& context) {
