@@ -2,6 +2,7 @@
 #include <filesystem>
 
 #include "dump.hpp"
+#include "gateway/user_option.hpp"
 #include "pg/routine/library.hpp"
 #include "server/cluster.hpp"
 
@@ -14,7 +15,7 @@ int main(int argc, char** argv) {
   std::chrono::microseconds timeout = std::chrono::seconds{10};
   std::string directory;
   net::Address remote;
-  std::string user;
+  std::optional<std::string> user;
   tool.with_oracle_or_data(directory)
       .option("-r,--remote", remote, "connect to the gateway at this address instead of a cluster, as the user of -U")
       .option("-U,--user", user, "user name for --remote; default: your login name")
@@ -24,10 +25,11 @@ int main(int argc, char** argv) {
       .option("--database", arguments.database, "database created by CREATE DATABASE; default: the main one")
       .option("--timeout", timeout, "timeout of a request to the cluster");
   return tool.run(argc, argv, [&](cli::Context& context) -> Result<void> {
+    if (auto fits = gateway::check_user_option(user, remote); !fits) return fits;
     if (!directory.empty() && !std::filesystem::is_directory(directory + "/oracle-1")) return fail(Code::not_found, "there is no database in " + directory);
     if (!remote.host.empty()) {
       net::Loop loop;
-      const std::string who = user.empty() ? gateway::system_user() : user;
+      const std::string who = user.value_or(gateway::system_user());
       const auto source = gateway::served_gateway(loop, {.gateway = remote, .user = who, .password = [&] { return gateway::find_password(remote, "ddb", who); }, .timeout = timeout});
       return dump(context, {loop, *source, net::to_string(remote)}, arguments);
     }

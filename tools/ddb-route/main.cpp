@@ -6,6 +6,7 @@
 #include "cli/ready.hpp"
 #include "filter.hpp"
 #include "gateway/transaction_limit.hpp"
+#include "gateway/user_option.hpp"
 #include "import.hpp"
 #include "job_commands.hpp"
 #include "jobs/load_notice.hpp"
@@ -24,7 +25,7 @@ using ddb::gateway::Workplace;
 struct Where {
   std::string directory;        // a database there
   ddb::net::Address gateway{};  // or one that serves; without a host: a cluster
-  std::string user{};           // there
+  std::optional<std::string> user{};  // there
   std::string locality{};
   std::chrono::microseconds timeout = std::chrono::seconds{10};
 };
@@ -51,7 +52,7 @@ ddb::Result<void> with_source(ddb::cli::Context& context, const Where& where, bo
     });
   }
   ddb::net::Loop loop;
-  const std::string user = !where.user.empty() ? where.user : ddb::gateway::system_user();
+  const std::string user = where.user.value_or(ddb::gateway::system_user());
   const auto source = ddb::gateway::served_gateway(loop, {.gateway = where.gateway, .user = user,
                                                           .password = [&] { return ddb::gateway::find_password(where.gateway, "ddb", user); }, .timeout = where.timeout});
   return body(Workplace{loop, *source, ddb::net::to_string(where.gateway)});
@@ -191,6 +192,7 @@ int main(int argc, char** argv) {
       .required()
       .option("tables", import.tables, "table for the rows; for a SQLite database: import only these tables")
       .action([&](cli::Context& context) {
+        if (auto fits = gateway::check_user_option(where.user, where.gateway); !fits) return fits;
         return with_source(context, where, true, [&](const Workplace& at) { return route::import(context, at, import); });
       });
 
@@ -257,6 +259,7 @@ int main(int argc, char** argv) {
       });
 
   return tool.run(argc, argv, [&](cli::Context& context) -> Result<void> {
+    if (auto fits = gateway::check_user_option(where.user, where.gateway); !fits) return fits;
     if (auto set = memory.apply(); !set) return set;
     if (auto set = gateway::set_transaction_limit(transaction_max); !set) return set;
     if (bail) filter.keep_going = false;
@@ -273,6 +276,10 @@ int main(int argc, char** argv) {
     if (serve.http_idle <= Duration::zero()) return fail(Code::usage, "--http-idle must be longer than zero", "give a time such as 10s");
     if (!serves && (!serve.metrics.host.empty() || serve.slow != Duration::zero()))
       return fail(Code::usage, "--metrics and --slow are for servers", "add --listen, --pg or --http");
+    if (!serves && (!serve.auth.empty() || !serve.audit.empty()))
+      return fail(Code::usage, "--auth and --audit are for servers", "add --listen, --pg or --http");
+    if (serves && filter.read_only)
+      return fail(Code::usage, "--readonly is not for servers", "leave it out, and grant the clients' roles only SELECT");
     if (serves && !where.gateway.host.empty()) return fail(Code::usage, "--listen, --pg and --http serve a cluster", "leave out -r");
     if (auto fits = check_node(serve.node, where, serves); !fits) return fits;
     if (!where.directory.empty() || !serve.node.directory.empty()) memory.warn_if_short(context, 1);
