@@ -23,6 +23,7 @@
 #include "pg/type/namespaces.hpp"
 #include "pg/type/range.hpp"
 #include "pg/type/system_relations.hpp"
+#include "sql/access/hidden_objects.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
@@ -334,7 +335,7 @@ std::optional<int64_t> relation_number(const sql::Schema& schema, std::string_vi
   const std::string bare = sql::twin_or_same(schema, std::string{name});
   if (const sql::Table* table = schema.find_table(bare)) return oid_of(table->id);
   const sql::SchemaObject* const object = schema.find_object(bare);
-  if (object != nullptr && (schema.views.contains(object->id) || object->kind() == sql::ObjectKind::composite))
+  if (object != nullptr && (!sql::is_hidden_object(*object) || object->kind() == sql::ObjectKind::composite))
     return oid_of(object->id);
   if (const SystemRelation* const system = find_system_relation(bare)) return system->oid;
   for (const auto& [id, table] : schema.tables) {

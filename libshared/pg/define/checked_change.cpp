@@ -109,19 +109,15 @@ std::string arbiter_condition(const sql::ParsedStatement& s, const sql::UpsertCl
   return partition.condition;
 }
 
-/// Returns the mark by which rights on the partition count in place of those on its root. The root's policies give way only to its own.
+/// Returns the mark by which the session asks for rights on the partition.
 std::string partition_path(const sql::ParsedStatement& s, const sql::Schema& schema, const sql::Table& table,
                            const Partition& partition, sql::ViewPaths& paths) {
   const bool has_policies = sql::RowSecurity::of(schema, partition.name).enabled;
-  if (!has_policies && (!schema.access || partition.id >= temporary_ids || sql::RowSecurity::of(schema, partition.root).enabled))
-    return {};
-  if (s.head.dml.on_conflict != sql::OnConflict::none || descriptor_of(table).has_conflict_clause)
-    return {};  // REPLACE may delete rows of other partitions
+  if (!has_policies && (!schema.access || partition.id >= temporary_ids)) return {};
   const sql::ViewPath* const outer = sql::path_of_target(s, &paths);
-  if (outer != nullptr && !has_policies) return {};
   const sql::DmlHead& head = s.head.dml;
   sql::ViewPath path = outer != nullptr ? *outer : sql::ViewPath{.is_for_target = true};
-  path.is_lenient = !has_policies;
+  path.is_lenient = path.is_lenient && !has_policies;
   const auto use = [&](sql::Right right) { path.uses.push_back({partition.name, right}); };
   const auto upserts = sql::upsert_clauses(s, head);
   if (s.head.kind == sql::StatementKind::insert) use(sql::Right::insert);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "pg/define/materialized.hpp"
 #include "pg/define/refusals.hpp"
 #include "pg/define/targets.hpp"
 #include "pg/parse/source_text.hpp"
@@ -35,10 +36,24 @@ std::string_view schema_in(const Node& name) {
   return (name.peek("relname") ? name.peek("schemaname") : name.at(name.size() - 2)).text();
 }
 
+/// The source of the INSERT by which REFRESH fills a materialized view; nullptr: it is another statement. That of a client fails by
+/// its target.
+const Node* refreshed_by(const Node& root, const Reading& reading) {
+  const Node& target = root.peek("relation");
+  if (!root.is("InsertStmt") || reading.schema.views.empty()) return nullptr;
+  const std::string table = NameResolver{reading.schema, reading.path}.relation(schema_in(target), target.peek("relname").text());
+  return find_query(reading.schema, table) != nullptr ? &root.peek("selectStmt").peek("fromClause").at(0) : nullptr;
+}
+
 /// Throws Refusals.
 class ExactNames {
  public:
-  ExactNames(const Node& root, const Reading& reading) : root_{root}, created_{created_by(root)}, reading_{reading} {}
+  ExactNames(const Node& root, const Reading& reading, bool is_exact)
+      : root_{root},
+        created_{created_by(root)},
+        refreshed_{refreshed_by(root, reading)},
+        reading_{reading},
+        is_exact_{is_exact} {}
 
   void check() {
     if (created_ && reading_.strict && created_.peek("relpersistence").text() != "t") check_creation();
@@ -61,8 +76,17 @@ class ExactNames {
   }
 
   void visit(const Node& node) {
-    if (node.size() == 0 || &node == &created_ || node.member() == "lockedRels" || node.member() == "schemaElts") return;
+    if (node.size() == 0 || &node == &created_ || &node == refreshed_) return;
+    if (node.member() == "lockedRels" || node.member() == "schemaElts") return;
     if (node.peek("relname")) check_relation(node);
+    if (is_exact_) check_other_names(node);
+    const size_t visible = own_names_.size();
+    for (const Node& part : node.peek("withClause").peek("ctes")) own_names_.push_back(part.peek("ctename").text());
+    for (const Node& child : node) visit(child);
+    own_names_.resize(visible);
+  }
+
+  void check_other_names(const Node& node) const {
     if (const Node& names = node.peek("names"); names && !node.peek("pct_type")) {
       require(sql::Right::usage, schema_in(names));
       if (checked_type(as_declared(names.back().text())) == oid::unknown) define::skips_type(names, may_be_missing(), reading_);
@@ -74,10 +98,6 @@ class ExactNames {
       if (!is_stored_name && !queries::is_built_in(name)) define::skips_routine(names, false, reading_);
     }
     if (reading_.strict && (node.is("InsertStmt") || node.is("UpdateStmt"))) check_assigned(node);
-    const size_t visible = own_names_.size();
-    for (const Node& part : node.peek("withClause").peek("ctes")) own_names_.push_back(part.peek("ctename").text());
-    for (const Node& child : node) visit(child);
-    own_names_.resize(visible);
   }
 
   bool may_be_missing() const { return bool{root_.peek("missing_ok")}; }
@@ -88,7 +108,12 @@ class ExactNames {
         (std::ranges::count(own_names_, name) > 0 || (reading_.variables != nullptr && reading_.variables->table(name))))
       return;
     require(sql::Right::usage, space);
-    define::skips_relation(space, name, may_be_missing(), reading_);
+    const sql::SchemaObject* const hidden = define::hidden_object_named(space, name, reading_);
+    if (is_exact_ || hidden != nullptr) define::skips_relation(space, name, may_be_missing(), reading_);
+    // These also name composite types: ALTER TYPE, and LIKE.
+    const bool takes_types = root_.is("AlterTableStmt") || root_.is("RenameStmt") || root_.is("CreateStmt");
+    if (hidden != nullptr && hidden->kind() == sql::ObjectKind::composite && !takes_types)
+      define::stop("42809", fmt::format("\"{}\" is a composite type", name), relation.offset());
   }
 
   void check_assigned(const Node& change) const {
@@ -106,7 +131,9 @@ class ExactNames {
 
   const Node& root_;
   const Node& created_;
+  const Node* refreshed_;
   const Reading& reading_;
+  bool is_exact_;
   std::vector<std::string_view> own_names_;  // that the statement defines itself, such as the parts of WITH
 };
 
@@ -138,8 +165,9 @@ void find_database_names(const Node& node, const Reading& reading, std::vector<s
 }  // namespace
 
 SqlResult<void> check_exact_names(const Node& root, const Reading& reading) {
-  if (!reading.strict && !reading.exact_names && !root.type().ends_with("PolicyStmt")) return {};
-  return define::caught([&] { ExactNames{root, reading}.check(); });
+  const bool is_exact = reading.strict || reading.exact_names || root.type().ends_with("PolicyStmt");
+  if (!is_exact && reading.schema.objects().empty()) return {};
+  return define::caught([&] { ExactNames{root, reading, is_exact}.check(); });
 }
 
 SqlResult<std::optional<std::string>> without_database_names(const Node& root, const Reading& reading) {

@@ -11,6 +11,7 @@
 #include "pg/define/targets.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/access/hidden_objects.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/foreign_key.hpp"
@@ -49,7 +50,7 @@ bool names_no_relation(const sql::Schema& schema, const std::string& name, const
   if (kind == sql::ObjectKind::composite)
     stop("42809", fmt::format("\"{}\" is not a {}", name, sql::to_lower(wanted)), "it is a type");
   if (kind == sql::ObjectKind::routine) return Routine::of(*view).has_value();  // DROP FUNCTION cannot find an unreadable one
-  return view != nullptr && !schema.views.contains(view->id);
+  return view != nullptr && sql::is_hidden_object(*view);
 }
 
 /// The index of a primary key is no object to SQL. nullopt: no key has this name.

@@ -11,7 +11,9 @@
 #include "pg/translate/definition_source.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/type/composite.hpp"
+#include "pg/type/name_resolver.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/access/hidden_objects.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema/twin_names.hpp"
@@ -87,7 +89,18 @@ bool has_other_case(const sql::Schema& schema, const std::string& stored) {
          });
 }
 
+const sql::SchemaObject* hidden_object_named(std::string_view space, std::string_view name, const Reading& reading) {
+  const sql::SchemaObject* const object =
+      reading.schema.find_object(NameResolver{reading.schema, reading.path}.relation(space, name));
+  return object != nullptr && sql::is_hidden_object(*object) ? object : nullptr;
+}
+
 bool skips_relation(std::string_view space, std::string_view name, bool if_exists, const Reading& reading) {
+  const sql::SchemaObject* const hidden = hidden_object_named(space, name, reading);
+  if (hidden != nullptr && hidden->kind() != sql::ObjectKind::composite) {  // which is a relation to PostgreSQL
+    if (!if_exists) stop("42P01", is_missing("relation", std::string{name}));
+    return true;
+  }
   const std::string other = nearly_named(space, name, reading);
   return !other.empty() && near_miss(if_exists, "42P01", "relation", name, other);
 }

@@ -17,6 +17,8 @@ std::optional<Command> check_targets(const Node& root, const Reading& reading);
 bool skips_object(const Node& drop, const Node& object, const Reading& reading);
 /// Checks a relation. `space`: its schema; empty: any of the path.
 bool skips_relation(std::string_view space, std::string_view name, bool if_exists, const Reading& reading);
+/// Returns the type, function or other hidden object that SQLite would take this name of a relation for (SE21); nullptr: none.
+const sql::SchemaObject* hidden_object_named(std::string_view space, std::string_view name, const Reading& reading);
 /// Checks a type or a function, by its list of names.
 bool skips_type(const Node& names, bool if_exists, const Reading& reading);
 bool skips_routine(const Node& names, bool if_exists, const Reading& reading);

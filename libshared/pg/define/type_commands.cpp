@@ -142,9 +142,7 @@ Command drop_domains(const Node& node, const Reading& reading) {
 std::string altered_type(const Node& names, bool is_domain, const Reading& reading) {
   std::string name = existing_name(names, reading);
   const sql::SchemaObject* const view = reading.schema.find_object(name);
-  if (!has_relation(reading.schema, name) ||
-      define::skips_relation(names.at(names.size() - 2).text(), names.back().text(), true, reading))
-    stop("42704", is_missing("type", name));
+  if (!has_relation(reading.schema, name) || define::skips_type(names, true, reading)) stop("42704", is_missing("type", name));
   if (view == nullptr || !is_type_kind(view->kind())) stop("42809", name + " is a table's row type", "Use ALTER TABLE instead.");
   if (is_domain && view->kind() != sql::ObjectKind::domain) stop("42809", name + " is not a domain");
   return name;

@@ -12,6 +12,8 @@ void PartitionStore::lock_root(const std::string& relation) {
   const std::string root = root_of(*stored(), relation);
   lock(root);
   if (const auto schema = stored(); const sql::Table* const table = schema->find_table(root)) check_owner(*table, "table");
+  if (const auto seen = with_temporaries(); const sql::Table* const named = seen->find_table(relation))
+    check_owner(*named, "table");
   if (root_of(*stored(), relation) != root) lock_root(relation);
 }
 

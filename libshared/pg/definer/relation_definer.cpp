@@ -15,6 +15,7 @@
 #include "pg/execute/unpopulated.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/access/scopes.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
@@ -172,6 +173,7 @@ bool RelationDefiner::index_partition(const std::string& create) {
   const auto schema = with_temporaries();
   const auto partition = s.head.tag == "CREATE INDEX" ? Partition::find(*schema, s.own_name(s.head.on_table)) : std::nullopt;
   if (!partition) return false;
+  check_owner(*schema->find_table(partition->name), "table");
   std::vector<std::string> columns;
   const auto index = sql::IndexDescriptor::decode(create);
   for (const std::string& key : index.columns) columns.push_back(sql::unquote(key));
@@ -239,6 +241,10 @@ std::string RelationDefiner::truncate(const TruncateCommand& command) {
     tables.push_back(other->name);
   }
   for (const std::string& name : std::vector{tables}) {
+    if (find_query(*schema, name) != nullptr)
+      stop("42809", "\"" + name + "\" is not a table", "Use REFRESH MATERIALIZED VIEW ... WITH NO DATA to empty it.");
+    if (const auto partition = Partition::find(*schema, name))
+      must(sql::may_truncate(*must(session().rights()), *schema, partition->id));
     if (const std::string root = root_of(*seen, name); !is_named(roots, root)) roots.push_back(root);
     for (const Partition& below : partitions_of(*seen, name)) std::erase(tables, below.name);
   }
@@ -250,11 +256,17 @@ std::string RelationDefiner::truncate(const TruncateCommand& command) {
       const bool has_triggers = !seen->triggers_of(root).empty() || !this->schema()->triggers_of(root).empty();
       if (phase != sql::TruncatePhase::rows && !has_triggers) continue;
       begin();
-      if (partition && phase == sql::TruncatePhase::rows)
-        with_all_rows([&] { move_rows(fmt::format("DELETE FROM {} WHERE {}", sql::quote_name(root), partition->condition)); });
-      else
+      if (!partition || phase != sql::TruncatePhase::rows) {
         must(executor().execute_own("TRUNCATE " + sql::quote_name(root),
                                     {.truncate_phase = phase, .partition = partition ? partition->id : 0}));
+        continue;
+      }
+      const auto empty = [&] {
+        with_all_rows([&] { move_rows(fmt::format("DELETE FROM {} WHERE {}", sql::quote_name(root), partition->condition)); });
+      };
+      // The partition's owner has written its condition, so that role needs the rights on the root.
+      if (partition->id >= temporary_ids || must(session().rights())->owns(seen->find_table(root)->id)) empty();
+      else with_rights_on(*seen->find_table(table), empty);
     }
   };
   run(sql::TruncatePhase::before, tables);

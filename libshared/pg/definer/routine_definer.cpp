@@ -27,7 +27,8 @@ namespace ddb::pg {
 namespace {
 
 bool is_called(const sql::Trigger& trigger, std::string_view name, std::string_view table) {
-  if (!sql::same_name(trigger.table, table)) return false;
+  if (!sql::same_name(trigger.table, table) || trigger.identity.kind == sql::ObjectKind::policy) return false;
+  if (trigger.identity.kind == sql::ObjectKind::rule) return false;
   if (const auto command = trigger_command(trigger)) return command->name == name || trigger.name == name;
   // One of SQLite's clients, or one whose definition a release has stored with an open comment.
   return sql::same_name(trigger.name, name) || trigger.name.starts_with(fmt::format("{} on {}, ", name, trigger.table));
@@ -325,6 +326,7 @@ std::string RoutineDefiner::define_routine(const TriggerCommand& command, bool a
     stop("42710", fmt::format("trigger \"{}\" for relation \"{}\" already exists", command.name, command.table));
   const sql::Table* const table = schema->find_table(command.table);
   const bool temporary = table != nullptr && table->id >= temporary_ids;
+  if (table != nullptr) check_owner(*table, "table");  // for a partition, the session asks only about the root
   const std::vector<std::string> made = trigger_statements(command);
   for (const std::string& text : made) statements.push_back(stating(text, {sql::ObjectKind::trigger, "", command.name}));
   run_together(statements, alone);
@@ -341,7 +343,10 @@ void RoutineDefiner::forget_temporary(const std::string& trigger, const std::str
 }
 
 std::string RoutineDefiner::define_routine(const DropTriggerCommand& command, bool alone) {
-  const auto statements = drops_of(*with_temporaries(), command.name, command.table);
+  const auto schema = with_temporaries();
+  const auto statements = drops_of(*schema, command.name, command.table);
+  if (const sql::Table* const table = schema->find_table(command.table); table != nullptr && !statements.empty())
+    check_owner(*table, "table");
   if (statements.empty())
     skip(command.if_exists, "42704",
          fmt::format("trigger \"{}\" for {} \"{}\" does not exist", command.name, command.if_exists ? "relation" : "table",

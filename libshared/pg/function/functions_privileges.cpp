@@ -260,7 +260,8 @@ class PrivilegeQuestion {
       for (const sql::Column& column : table->columns) out.columns.push_back(column.name);
       return out;
     }
-    if (const sql::View* const view = schema_->find_view(name))
+    if (const sql::View* const view = schema_->find_view(name);
+        view != nullptr && view->kind() != sql::ObjectKind::materialized_query)
       return Relation{.id = view->id, .columns = sql::query_of(*view).column_names()};
     const auto sequence = sql::find_sequence(*schema_, sql::quote_name(name));
     return sequence ? std::optional{Relation{sequence->table->id, sql::key_sequence_column, true}} : std::nullopt;

@@ -9,6 +9,8 @@
 #include <tuple>
 #include <utility>
 
+#include "sql/access/hidden_objects.hpp"
+#include "sql/access/owners.hpp"
 #include "sql/access/policies.hpp"
 #include "sql/access/read_columns.hpp"
 #include "sql/access/replacements.hpp"
@@ -28,6 +30,7 @@
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 #include "sql/schema_text/view_path.hpp"
 #include "sql/schema_text/view_text.hpp"
 
@@ -44,6 +47,14 @@ void nothing(sqlite3_context*, int, sqlite3_value**) {}
 void nothing_yet(sqlite3_context*) {}
 
 bool is_replace(const Head& step) { return step.dml.on_conflict == OnConflict::replace; }
+
+bool is_partition(const View* view) { return view != nullptr && view->kind() == ObjectKind::partition; }
+
+/// SE21: whatever was granted, only its owner reads a hidden object, or writes the rows of a materialized view.
+bool is_for_owner_alone(const Schema& schema, Right right, uint64_t id) {
+  if (schema.tables.contains(id)) return right != Right::select && materialized_query_of(schema, schema.tables.at(id)) != nullptr;
+  return is_hidden_object(schema.objects().at(id));
+}
 
 /// The text after AS in CREATE VIEW.
 std::string executed_query_of(const View& view) { return in_main(ViewText::decode(view.sql).sql); }
@@ -66,10 +77,11 @@ std::string event_of(const TriggerHead& trigger, const std::string& table, const
   return "UPDATE " + target + " SET " + quote_name(trigger.columns.empty() ? column : trigger.columns.front()) + " = NULL";
 }
 
-Right fired_by(const ParsedStatement& trigger) {
-  const StatementKind event = parse_trigger(trigger).event;
-  return event == StatementKind::insert ? Right::insert : event == StatementKind::erase ? Right::erase : Right::update;
+Right right_to(StatementKind change) {
+  return change == StatementKind::insert ? Right::insert : change == StatementKind::erase ? Right::erase : Right::update;
 }
+
+Right fired_by(const ParsedStatement& trigger) { return right_to(parse_trigger(trigger).event); }
 
 /// What the key's action does to the child's rows after this change of the parent's. nullopt: nothing.
 std::optional<Right> caused_in_child(const ForeignKey& key, Right change) {
@@ -288,11 +300,18 @@ struct Authorizer::Impl final : Examiner {
                    ")");  // an invalid view
   }
 
-  static std::unexpected<SqlError> deny(std::string_view kind, const std::string& name, Right right) {
-    return refuse(denied(kind, name, right));
+  std::unexpected<SqlError> deny(const std::string& name, Right right) const {
+    const Table* const table = schema->find_table(name);
+    const View* const view = schema->find_object(name);
+    Error error = denied(table != nullptr || is_partition(view) ? "table" : "view", name, right);
+    if ((table != nullptr || view != nullptr) && is_for_owner_alone(*schema, right, table != nullptr ? table->id : view->id))
+      error.hint =
+          table != nullptr ? "it is a materialized view, which its owner can REFRESH" : "only its owner can use it by this name";
+    return refuse(std::move(error));
   }
 
   bool may(const Touch& touch, uint64_t id, const Rights& rights) const {
+    if (is_for_owner_alone(*schema, touch.right, id)) return rights.owns(id);
     if (const uint32_t column = granted_column_id(*schema, id, touch.column)) return rights.may(touch.right, id, column);
     return touch.column.empty() && touch.right == Right::select ? rights.may_some(touch.right, id) : rights.may(touch.right, id);
   }
@@ -306,8 +325,8 @@ struct Authorizer::Impl final : Examiner {
       if (table == nullptr && view == nullptr) continue;  // a catalog or a temporary object
       const uint64_t id = table != nullptr ? table->id : view->id;
       const std::string& name = table != nullptr ? table->name : view->name;
-      if (!may(touch, id, rights)) return deny(table != nullptr ? "table" : "view", name, touch.right);
-      if (!seen.emplace(touch.right, name).second) continue;
+      if (!may(touch, id, rights)) return deny(name, touch.right);
+      if (!seen.emplace(touch.right, name).second || (rights.everything() && is_partition(view))) continue;
       if (auto done = on_behalf(touch.right, id, name, view, roles, depth + 1, passes_replace_on(touch, all)); !done) return done;
       if (auto done = followers_allowed(touch, roles, depth + 1); !done) return done;
     }
@@ -340,8 +359,12 @@ struct Authorizer::Impl final : Examiner {
     return {};
   }
 
-  /// A view with security_invoker is checked for the caller, even within a superuser's view.
-  bool may_read_invoker_view(const std::string& query) const { return !grants->invoker_views.empty() && reads_view(query); }
+  /// Such a view keeps the rights of its owner, or of the caller, even within a superuser's view.
+  bool may_read_lesser_view(const std::string& query) const {
+    return std::ranges::any_of(views_named_by({query}, *schema), [&](const View* view) {
+      return grants->is_invoker_view(view->id) || !belongs_to_superuser(view->id, *grants, *all_roles);
+    });
+  }
 
   bool reads_view(const std::string& query) const {
     const ParsedStatement s = parse_statement(query);
@@ -353,17 +376,15 @@ struct Authorizer::Impl final : Examiner {
   /// all rights.
   SqlResult<void> on_behalf(Right right, uint64_t id, const std::string& name, const View* view, const Access& roles, int depth,
                             bool under_replace) {
+    if (self->everything() && (view == nullptr || right != Right::select)) return {};
     if (!entered.emplace(right, id, under_replace).second) return {};
     const std::string query = view != nullptr ? (right == Right::select ? executed_query_of(*view) : "")
                                               : content_query_of(schema->find_table(name), *schema);
     if (right == Right::select && query.empty()) return {};
     const auto rights = view != nullptr && right == Right::select ? rights_of_view(id) : rights_of_owner(id);
-    if (rights && rights->everything() && !may_read_invoker_view(query)) return {};
-    if (!rights && view == nullptr && query.empty() && schema->triggers_of(name).empty()) return {};
-    if (!rights)
-      return refuse(access_error(SqlState::insufficient_privilege,
-                                 "permission denied for " + name + ": the role that owned it does not exist any more",
-                                 "a superuser can give it another owner: ALTER TABLE, or VIEW, " + name + " OWNER TO"));
+    if (rights && rights->everything() && !may_read_lesser_view(query)) return {};
+    if (!rights && view == nullptr && query.empty() && !has_triggers(*schema, name)) return {};
+    if (!rights) return refuse(owner_is_missing(name));
     if (!query.empty()) {
       const auto inside = touched_by(query);
       return inside ? allowed(*inside, roles, *rights, depth) : std::unexpected(to_sql_error(inside.error()));
@@ -425,7 +446,7 @@ struct Authorizer::Impl final : Examiner {
       if (!visits.emplace(rights.role(), touch.right, to_lower(touch.object)).second) continue;
       const Table* const table = schema->find_table(touch.object);
       const View* const view = table == nullptr ? schema->find_object(touch.object) : nullptr;
-      if (table == nullptr && view == nullptr) continue;
+      if ((table == nullptr && view == nullptr) || (rights.everything() && is_partition(view))) continue;
       if (touch.right == Right::select && is_barrier_view(view) && !self->owns(view->id))
         return refuse(
             access_error(SqlState::insufficient_privilege,
@@ -458,6 +479,8 @@ struct Authorizer::Impl final : Examiner {
 
   SqlResult<void> triggers_free_of_policies(const Touch& touch, const Access& roles, const Rights& rights, Visits& visits) {
     const auto changes = changes_by(touch);
+    // Only the old rows of a view can be such that a superuser must not get them.
+    if (self->everything() && (!changes.empty() || touch.right == Right::insert)) return {};
     if (changes.empty()) return own_triggers_free_of_policies(touch, roles, rights, visits);  // of a view
     for (const auto& [right, table] : changes)
       if (auto done = own_triggers_free_of_policies({right, table->name, {}}, roles, rights, visits); !done) return done;
@@ -473,8 +496,11 @@ struct Authorizer::Impl final : Examiner {
       const Table* const table = schema->find_table(trigger->table);
       const std::string on = table == nullptr ? trigger->table : stage_name(table->name);
       const auto added = table == nullptr ? Result<std::string>{} : add_stand_in(on, table->name);
-      const auto inside = added ? touched_by_trigger(s, *trigger, on) : std::unexpected(added.error());
+      auto inside = added ? touched_by_trigger(s, *trigger, on) : std::unexpected(added.error());
       if (!inside) return std::unexpected(to_sql_error(inside.error()));
+      const TriggerDescriptor& facts = descriptor_of(*trigger);
+      if (table == nullptr && touch.right != Right::insert && facts.function && !facts.is_around_view)
+        inside->insert({Right::select, trigger->table, {}});  // a function gets OLD, though the body does not name it
       if (auto done = free_of_policies(*inside, roles, rights, visits); !done) return done;
     }
     return {};
@@ -497,8 +523,26 @@ struct Authorizer::Impl final : Examiner {
   const ViewPath* path_at(const ParsedStatement& s, size_t name) override { return lending.behind(s, name); }
   std::optional<Rights> lent_rights(const ParsedStatement& s, size_t name) override {
     const ViewPath* const path = path_at(s, name);
-    const View* const view = path != nullptr && !path->uses.empty() ? schema->find_view(path->uses.back().view) : nullptr;
-    return view != nullptr ? rights_of_view(view->id) : std::nullopt;
+    if (path == nullptr || path->uses.empty()) return std::nullopt;
+    std::optional<Rights> rights = *self;
+    for (const ViewPath::Use& use : path->uses) {
+      const View* const view = schema->find_view(use.view);
+      rights = view != nullptr && rights ? rights_within(*view, *rights, s) : std::nullopt;
+    }
+    return rights;
+  }
+  /// The rights with which a statement uses what is behind a view or a partition that `user` has reached.
+  std::optional<Rights> rights_within(const View& view, const Rights& user, const ParsedStatement& s) {
+    const auto* const partition = object_as<PartitionDescriptor>(view);
+    if (partition == nullptr) return rights_of_view(view.id);
+    const Table* const root = schema->find_table(partition->root);
+    if (user.everything() || root == nullptr) return user;
+    const auto owner = rights_of_view(view.id);
+    if (secured_partition(*schema, &view)) return owner;
+    // The root's policies give way only to the partition's own, and REPLACE may delete rows of other partitions.
+    const Head change = explained_head(s);
+    if (RowSecurity::of(*schema, root->name).enabled || is_replace(change) || has_replacing_key(*root)) return user;
+    return owner && owner->may(Right::select, root->id) && owner->may(right_to(change.kind), root->id) ? owner : user;
   }
   std::optional<Rights> rights_of_owner(uint64_t object) const {
     const uint64_t owner = grants->owner_of(object);
@@ -566,17 +610,16 @@ struct Authorizer::Impl final : Examiner {
   }
 
   /// The caller needs rights on the first view, and the owner of each view on the next one. Returns those that the last one lends.
-  SqlResult<Rights> follow(const ViewPath& path) {
+  SqlResult<Rights> follow(const ViewPath& path, const ParsedStatement& s) {
     if (auto named = check_scope(*self, *schema, path.uses.front().view, Right::usage); !named)
       return std::unexpected(named.error());
     std::optional<Rights> rights = *self;
     for (auto use = path.uses.begin(); use != path.uses.end(); ++use) {
       const View* const view = schema->find_view(use->view);
       const Touch touch{use->right, use->view, use->column.empty() ? std::string{every_column} : use->column};
-      if (view == nullptr || !may(touch, view->id, *rights))
-        return deny(view != nullptr && view->kind() == ObjectKind::partition ? "table" : "view", use->view, use->right);
-      if (use + 1 == path.uses.end() || use[1].view != use->view) rights = rights_of_view(view->id);
-      if (!rights) return deny("view", use->view, use->right);
+      if (view == nullptr || !may(touch, view->id, *rights)) return deny(use->view, use->right);
+      if (use + 1 == path.uses.end() || use[1].view != use->view) rights = rights_within(*view, *rights, s);
+      if (!rights) return refuse(owner_is_missing(view->name));
     }
     return *std::move(rights);
   }
@@ -589,7 +632,7 @@ struct Authorizer::Impl final : Examiner {
     Edits probe{s.text};
     if (path != nullptr) {
       const DmlHead change = explained_head(s).dml;
-      const auto lent = s.tree().root() != nullptr ? follow(*path) : deny("table", change.table, path->uses.front().right);
+      const auto lent = s.tree().root() != nullptr ? follow(*path, s) : deny(change.table, path->uses.front().right);
       if (!lent) return std::unexpected(lent.error());
       out.push_back({*lent});
       meant[to_lower(change.table)] = {1, change.table};
@@ -673,7 +716,6 @@ std::vector<std::string> Authorizer::used(const ParsedStatement& s, const std::s
 
 SqlResult<void> Authorizer::permits(const ParsedStatement& s, const std::shared_ptr<const Schema>& schema, const Access& roles,
                                     const std::shared_ptr<const Access>& grants, const Rights& rights, const ViewPaths* paths) {
-  if (rights.everything()) return {};
   impl_->grants = grants;
   impl_->all_roles = &roles;
   impl_->self = &rights;
@@ -688,7 +730,10 @@ SqlResult<void> Authorizer::permits(const ParsedStatement& s, const std::shared_
   const ViewPath* const path = path_of_target(s, paths);
   auto may = impl_->without_stand_ins(impl_->check_statement(s, path != nullptr && !path->uses.empty() ? paths : nullptr));
   if (may || lacks_policies(may.error()) || path == nullptr || !path->is_lenient) return may;
-  auto own = impl_->without_stand_ins(impl_->check_statement(s, nullptr));
+  ViewPaths direct = *paths;  // as if the caller had named the table or the partition itself
+  for (ViewPath& one : direct.all)
+    std::erase_if(one.uses, [&](const ViewPath::Use& use) { return !is_partition(schema->find_view(use.view)); });
+  auto own = impl_->without_stand_ins(impl_->check_statement(s, path_of_target(s, &direct)->uses.empty() ? nullptr : &direct));
   return own || lacks_policies(own.error()) ? own : may;
 }
 

@@ -61,8 +61,8 @@ class Authorizer {
   std::vector<std::string> used(const ParsedStatement& s, const std::shared_ptr<const Schema>& schema,
                                 const std::vector<uint64_t>& of, const ViewPaths* paths = nullptr);
 
-  /// `grants` are the current ones of the schema's database. For TRUNCATE, only the triggers are checked. Errors: 42501, naming
-  /// the missing right; SQLite's error if the statement cannot be prepared, and so was not checked.
+  /// `grants` are the current ones of the schema's database. For TRUNCATE, only the triggers are checked, and for a superuser only
+  /// the views. Errors: 42501, naming the missing right; SQLite's error if the statement cannot be prepared, and so was not checked.
   SqlResult<void> permits(const ParsedStatement& s, const std::shared_ptr<const Schema>& schema, const Access& roles,
                           const std::shared_ptr<const Access>& grants, const Rights& rights, const ViewPaths* paths = nullptr);
   /// Right after permits() has found that the statement lacks_policies(). Errors: as with_policies().

@@ -8,6 +8,7 @@
 
 #include "base/assert.hpp"
 #include "sql/access/grants.hpp"
+#include "sql/access/hidden_objects.hpp"
 #include "sql/access/password.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/access/scram.hpp"
@@ -201,7 +202,8 @@ class GrantBinder : NameBinder {
         for (const auto& [part, column] : said.columns) change(said, target, {target.id, column_of(target, column), role, part});
       }
       // A grant option may be revoked before the transaction that has used it commits.
-      if (!said.gives || !owns) add(TakeAbandoned{target.id, target.is_scope(), said.gives || said.cascades});
+      const bool cascades = said.gives || said.cascades || effective_rights(schema, target.id) == 0;
+      if (!said.gives || !owns) add(TakeAbandoned{target.id, target.is_scope(), cascades});
     }
   }
 
@@ -292,6 +294,14 @@ class GrantBinder : NameBinder {
     throw access_error(SqlState::undefined_table, "relation \"" + stored_name(name) + "\" does not exist");
   }
 
+  /// SE21. A REVOKE still reaches a hidden object, because a gateway before 0.6.0 obeys the grants on it.
+  GrantTarget granted_relation(const request::Object& name, bool gives) const {
+    const SchemaObject* const object = schema.find_object(stored_name(name));
+    if (!gives || object == nullptr || !is_hidden_object(*object)) return relation(name);
+    throw access_error(SqlState::undefined_table, "\"" + object->name + "\" is no table, view or sequence",
+                       "only its owner can use it by this name");
+  }
+
   GrantTarget routine(const request::Object& name) const {
     const GrantTarget found = relation(name);
     if (schema.routines.contains(found.id)) return {found.id, "function", found.name, routine_rights};
@@ -314,7 +324,7 @@ class GrantBinder : NameBinder {
   }
 
   void add_targets(const request::GrantRights& said, const request::Object& name, std::vector<GrantTarget>& out) const {
-    if (said.on == On::relations) return out.push_back(relation(name));
+    if (said.on == On::relations) return out.push_back(granted_relation(name, said.gives));
     if (said.on == On::routines) return out.push_back(routine(name));
     if (said.on == On::databases) return out.push_back({the_database, "database", name.name, database_rights});
     if (name.name == "pg_catalog" || name.name == "information_schema") return;  // they show each role what it may see
@@ -326,9 +336,8 @@ class GrantBinder : NameBinder {
       if ((table.identity.kind == ObjectKind::sequence) == sequences) out.push_back(grant_target(table));
       else if (sequences && has_key_sequence(table) && rights.owns(id)) out.push_back(key_sequence_target(schema, table));
     }
-    // Releases before 0.5.0 have granted on types and routines as on views, and a REVOKE has to reach that.
     for (const auto& [id, object] : schema.objects())
-      if (!sequences && object.identity.schema == space && (schema.views.contains(id) || (!said.gives && rights.owns(id))))
+      if (!sequences && object.identity.schema == space && (!is_hidden_object(object) || (!said.gives && rights.owns(id))))
         out.push_back(grant_target(object));
   }
 
@@ -344,8 +353,7 @@ class GrantBinder : NameBinder {
     add(Owner{target.id, heir});
     if (!schema.tables.contains(target.id)) return;
     std::vector<std::string> parts = sequences_of(schema, schema.tables.at(target.id));
-    const View* const query = schema.find_view(target.name + std::string{materialized_query_suffix});
-    if (query != nullptr && query->kind() == ObjectKind::materialized_query) parts.push_back(query->name);
+    if (const View* const query = materialized_query_of(schema, schema.tables.at(target.id))) parts.push_back(query->name);
     for (const std::string& name : parts)
       if (const GrantTarget part = relation({name}); acts_as_owner(part)) add(Owner{part.id, heir});
   }
@@ -417,8 +425,9 @@ DefaultsOn defaults_on(ObjectKind kind) {
   if (kind == ObjectKind::sequence) return DefaultsOn::sequences;
   if (kind == ObjectKind::routine) return DefaultsOn::functions;
   if (kind == ObjectKind::schema) return DefaultsOn::schemas;
-  return is_type_kind(kind) || kind == ObjectKind::extension || kind == ObjectKind::collation ? DefaultsOn::unrecorded
-                                                                                              : DefaultsOn::tables;
+  const bool has_no_rights = is_type_kind(kind) || kind == ObjectKind::extension || kind == ObjectKind::collation ||
+                             kind == ObjectKind::materialized_query;
+  return has_no_rights ? DefaultsOn::unrecorded : DefaultsOn::tables;
 }
 
 }  // namespace

@@ -6,6 +6,8 @@
 
 #include "base/size_text.hpp"
 #include "sql/access/grants.hpp"
+#include "sql/access/hidden_objects.hpp"
+#include "sql/access/owners.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/lexer.hpp"
@@ -70,7 +72,7 @@ void append_restrictions(const Schema& schema, const Access& roles, uint64_t obj
 /// Appends the REVOKE of what the owner lacks.
 void append_revoked(const Schema& schema, const Access& roles, uint64_t object, std::vector<std::string>& out) {
   const bool is_routine = schema.routines.contains(object);
-  const Rightset revoked = schema.access->revoked_from_owner(object) & (is_routine ? routine_rights : ~Rightset{0});
+  const Rightset revoked = schema.access->revoked_from_owner(object) & effective_rights(schema, object);
   if (revoked == 0) return;
   const std::string scope = scope_text(schema, object), name = scope.empty() ? quote_name(granted_object(schema, object)) : scope;
   out.push_back(fmt::format("REVOKE {} ON {}{} FROM {}", rights_text(revoked), is_routine ? "FUNCTION " : "", name,
@@ -107,7 +109,7 @@ void append_grants(const Schema& schema, const Access& roles, uint64_t object, s
     for (const GrantSource& source : grantors_of(grant)) {
       const Role* const grantor = roles.find(source.grantor);
       const auto append = [&](Rightset rights, std::string_view option) {
-        if (const std::string words = rights_text(rights, column); !words.empty())
+        if (const std::string words = rights_text(rights & effective_rights(schema, object), column); !words.empty())
           out.push_back(fmt::format("GRANT {} ON {}{} TO {}{}{}", words, rights == execute ? "FUNCTION " : "", target,
                                     role == nullptr ? "PUBLIC" : quote_name(role->name), option,
                                     grantor == nullptr ? "" : " GRANTED BY " + quote_name(grantor->name)));
@@ -133,8 +135,10 @@ std::vector<std::string> restoring_statements(const Schema& schema, const Access
   const std::string alter = "ALTER " + (scope.empty() ? (is_view ? "VIEW " : "TABLE ") + name : scope);
   append_restrictions(schema, roles, object, out);
   if (lends_rights && !restricted) out.push_back(closing_statement(name));
-  if (const Role* const role = roles.find(owner)) out.push_back(alter + " OWNER TO " + quote_name(role->name));
-  else if (owner != everybody) return out;  // the owner was dropped
+  const Role* const role = roles.find(owner);
+  if (role != nullptr || (owner != everybody && acts_as_owner(schema, object)))
+    out.push_back(alter + " OWNER TO " + quote_name(role != nullptr ? role->name : missing_owner_name));
+  if (role == nullptr && owner != everybody) return out;
   if (lends_rights && !restricted) out.push_back("GRANT EXECUTE ON FUNCTION " + name + " TO PUBLIC");
   append_revoked(schema, roles, object, out);
   append_grants(schema, roles, object, out);

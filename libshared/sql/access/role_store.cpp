@@ -9,6 +9,7 @@
 #include "base/rule.hpp"
 #include "codec/archive.hpp"
 #include "proto/meta_keys.hpp"
+#include "sql/access/hidden_objects.hpp"
 #include "sql/access/policy_roles.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/catalog/databases.hpp"
@@ -95,7 +96,8 @@ RoleDependents dependents_of(const Role& role, const Schema& schema, const Acces
   for (const Owner& owner : grants.owners)
     if (owner.role == role.id && counts_privileges) add("owner of ", owner.object);
   for (const Grant& grant : grants.grants)
-    if (grant.role == role.id && (counts_privileges || grant.grantable != 0) && !is_on_dropped_column(grant))
+    if (grant.role == role.id && !is_on_dropped_column(grant) &&
+        ((counts_privileges ? grant.rights : grant.grantable) & effective_rights(schema, grant.object)) != 0)
       add("privileges for ", grant.object);
   const Access alone{.roles = {role}};
   for (const Policy& policy : policies_for_roles(schema)) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sql/access/hidden_objects.hpp"
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/function_traits.hpp"
@@ -133,6 +134,15 @@ SqlResult<void> may_call(const Rights& rights, const Schema& schema, std::string
   const SchemaObject* const routine = rights.everything() ? nullptr : schema.find_routine(function);
   if (routine == nullptr || rights.may_execute(routine->id)) return {};
   return refuse(denied("function", function, Right::execute));
+}
+
+SqlResult<void> may_truncate(const Rights& rights, const Schema& schema, uint64_t relation) {
+  const std::string_view name = stored_name_of_object(schema, relation);
+  if (auto may = check_scope(rights, schema, name, Right::usage); !may) return may;
+  if (schema.tables.contains(relation) && materialized_query_of(schema, schema.tables.at(relation)) != nullptr &&
+      !rights.owns(relation))
+    return refuse(access_error(SqlState::insufficient_privilege, fmt::format("must be owner of materialized view {}", name)));
+  return rights.may(Right::truncate, relation) ? SqlResult<void>{} : refuse(denied("table", name, Right::truncate));
 }
 
 SqlResult<void> check_connect(const Rights& rights, std::string_view database) {

@@ -39,6 +39,8 @@ SqlResult<void> check_scopes_of_definition(const Rights& rights, const Schema& s
                                            bool is_temporary);
 /// Checks EXECUTE. `function`: its stored name.
 SqlResult<void> may_call(const Rights& rights, const Schema& schema, std::string_view function);
+/// Checks TRUNCATE on a table or a partition, and USAGE of its schema.
+SqlResult<void> may_truncate(const Rights& rights, const Schema& schema, uint64_t relation);
 /// Checks CONNECT. `database`: its name, for the message.
 SqlResult<void> check_connect(const Rights& rights, std::string_view database);
 

@@ -50,6 +50,7 @@ bool may_need_any_view(const ParsedStatement& s, const Schema& schema) {
 }  // namespace
 
 SqlResult<std::shared_ptr<Plan>> Preparer::plan(std::string_view sql) {
+  if (const auto known = privileges_.follow_view_owners(); !known) return std::unexpected(to_sql_error(known.error()));
   if (auto found = work_.planner().find(sql, work_.planner().view_paths())) return found;
   return make_checked(parse_statement(sql));
 }
@@ -104,25 +105,26 @@ SqlResult<std::shared_ptr<Plan>> Preparer::make_with_policies(const ParsedStatem
 }
 
 SqlResult<void> Preparer::authorize(const ParsedStatement& s, const ViewPaths* paths) {
-  if (privileges_.role() == everybody) return {};
   const auto rights = privileges_.rights();
   if (!rights) return std::unexpected(to_sql_error(rights.error()));
-  if ((*rights)->everything()) return {};
-  // A temporary object changes what the names in other statements mean.
-  if (s.head.kind >= StatementKind::create && s.head.kind <= StatementKind::alter) work_.forget_checked_plans();
   auto may = stack_.statement().has_truncate_privilege
                  ? privileges_.check(parse_statement("TRUNCATE " + quote_name(s.head.dml.table)))
                  : privileges_.check(s, paths);
+  // A temporary object changes what the names in other statements mean.
+  const bool is_checked = !(*rights)->everything() || privileges_.minds_view_owners();
+  if (is_checked && s.head.kind >= StatementKind::create && s.head.kind <= StatementKind::alter) work_.forget_checked_plans();
   if (may || may.error().sqlstate == "42501") return may;
   // The session's own connection has the better message. If it accepts the statement, nobody knows what that would read.
   const auto made = make_unchecked(s);
   work_.forget_checked_plans();
   if (!made) return std::unexpected(made.error());
   const std::string message = "permission denied: cannot determine what the statement reads: " + may.error().error.message;
-  return permission_error({Code::refused, message, "a superuser can run it", {}});
+  return permission_error(
+      {Code::refused, message, (*rights)->everything() ? "read the tables of its views" : "a superuser can run it", {}});
 }
 
 SqlResult<BoundPlan> Preparer::bind(const Request& request) {
+  if (const auto known = privileges_.follow_view_owners(); !known) return std::unexpected(to_sql_error(known.error()));
   if (auto found = work_.planner().find(request.sql, work_.planner().view_paths()))
     return bind(std::move(found), request.parameters);
   if (request.is_fragment) return bind_fragment(request);

@@ -3,14 +3,18 @@
 #include <fmt/format.h>
 #include <sqlite3.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "base/assert.hpp"
+#include "sql/access/owners.hpp"
 #include "sql/access/policies.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/parse/schema_memo.hpp"
 #include "sql/read/generate_series.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/view_path.hpp"
 
 namespace ddb::sql {
 
@@ -33,6 +37,7 @@ void Privileges::become(uint64_t role) {
 }
 
 void Privileges::set_role(uint64_t role) {
+  session_role_ = role;
   become(role);
   work_.temporary().triggers().allow(role == everybody && !settings_.options.temporary_keys);
   work_.forget_checked_plans();
@@ -50,6 +55,12 @@ SqlResult<void> Privileges::as_owner(uint64_t object, const std::function<void(u
     else body(owner);
   };
   if (owner == role_) return run(), SqlResult<void>{};
+  if (owner != everybody) {
+    const auto all = roles();
+    if (!all) return std::unexpected(to_sql_error(all.error()));
+    if ((*all)->find(owner) == nullptr)
+      return refuse(owner_is_missing(std::string{stored_name_of_object(*txn_.present_schema(), object)}));
+  }
   const uint64_t caller = role_;
   const Restore unwatched{watched_, {}};
   become(owner);
@@ -92,13 +103,14 @@ Result<Catalog*> Privileges::role_catalog() {
 
 Result<void> Privileges::add(std::shared_ptr<Catalog> database, AccessChange change) {
   if (auto added = draft_.add(std::move(database), std::move(change)); !added) return added;
+  if (role_ == everybody) work_.forget_checked_plans();  // a view may have got an owner
   (void)rights();  // for the rest of a running statement; the next one meets an error itself
   return {};
 }
 
 void Privileges::undo_to(size_t mark) {
   draft_.undo_to(mark);
-  if (role_ != everybody) work_.forget_checked_plans();  // the next plan reads the rights again
+  work_.forget_checked_plans();  // the next plan reads the rights again
 }
 
 Result<void> Privileges::own_new_objects(const Schema& before, const Schema& after) {
@@ -132,7 +144,7 @@ Result<Rights> Privileges::rights_of(uint64_t role) {
 }
 
 Result<const Rights*> Privileges::rights() {
-  if (role_ == everybody) return &rights_;
+  if (role_ == everybody && !minds_view_owners_) return &rights_;
   auto grants = draft_.of(catalog_);
   if (!grants) return std::unexpected(grants.error());
   auto all = settings_.options.roles != nullptr || settings_.options.open_roles ? roles() : grants;
@@ -179,8 +191,11 @@ std::shared_ptr<const std::set<std::string>> Privileges::hidden() {
       names.insert(to_lower(table.primary_key_index_name));
       for (const Index& index : table.indexes) names.insert(to_lower(index.name));
     }
-    for (const auto& [id, view] : schema->objects())
-      if (hides(id)) names.insert(to_lower(view.name));
+    for (const auto& [id, view] : schema->objects()) {
+      const auto* const query = view.kind() == ObjectKind::materialized_query ? object_as<MaterializedQuery>(view) : nullptr;
+      const Table* const rows = query != nullptr ? schema->find_table(query->table) : nullptr;
+      if (hides(rows != nullptr ? rows->id : id)) names.insert(to_lower(view.name));
+    }
     return std::make_shared<const std::set<std::string>>(std::move(names));
   };
   return hidden_ = known ? schema->derived<SchemaMemo<Rights, std::set<std::string>>>()->of(rights_, list) : list();
@@ -193,8 +208,54 @@ Result<std::shared_ptr<const Schema>> Privileges::with_dropped_tables(const std:
   return catalog_.with_dropped(schema, as_of.at, [&](uint64_t table) { return rights_.everything() || rights_.owns(table); });
 }
 
+Result<void> Privileges::renew_view_owners() {
+  const auto known = rights();
+  return known ? Result<void>{} : std::unexpected(known.error());
+}
+
+/// Returns the views that a superuser's statement may use, and that have fewer rights than it.
+Result<std::vector<const View*>> Privileges::views_of_others(const ParsedStatement& s, const ViewPaths* paths) {
+  const Schema& schema = *work_.schema();
+  // Operators' programs have no role, and could not evaluate a policy.
+  if (schema.views.empty() || (session_role_ == everybody && settings_.options.policies == nullptr)) return {};
+  const auto grants = draft_.of(catalog_);
+  if (!grants) return std::unexpected(grants.error());
+  if ((*grants)->owners.empty()) return {};
+  std::vector<std::string> texts = temporary_definitions();
+  if (const ViewPath* const path = path_of_target(s, paths))
+    for (const ViewPath::Use& use : path->uses) texts.push_back(quote_name(use.view));
+  std::vector<std::string_view> all{texts.begin(), texts.end()};
+  all.push_back(s.text);
+  std::vector<const View*> views = views_named_by(std::move(all), schema);
+  std::erase_if(views, [&](const View* view) { return (*grants)->owner_of(view->id) == everybody; });
+  if (views.empty()) return views;
+  minds_view_owners_ = true;
+  if (const auto known = rights(); !known) return std::unexpected(known.error());
+  // A superuser can look at what a missing owner has left, but its functions do not hand that to others.
+  const bool is_own_use = Rights::of_session(roles_.get(), grants_, session_role_).everything();
+  std::erase_if(views, [&](const View* view) {
+    return belongs_to_superuser(view->id, *grants_, *roles_) ||
+           (is_own_use && roles_->find(grants_->owner_of(view->id)) == nullptr);
+  });
+  return views;
+}
+
+/// SE13: a view has its owner's rights and policies, whoever reads it.
 SqlResult<void> Privileges::check(const ParsedStatement& s, const ViewPaths* paths) {
-  return authorizer().permits(s, work_.schema(), *roles_, grants_, rights_, paths);
+  const auto permits = [&](const ParsedStatement& one, const ViewPaths* through) {
+    return authorizer().permits(one, work_.schema(), *roles_, grants_, rights_, through);
+  };
+  if (!rights_.everything()) return permits(s, paths);
+  const auto views = views_of_others(s, paths);
+  if (!views) return std::unexpected(to_sql_error(views.error()));
+  auto may = views->empty() ? SqlResult<void>{} : permits(s, paths);
+  if (may || may.error().sqlstate == SqlState::insufficient_privilege) return may;
+  // The rest of a superuser's statement may have what the authorizer cannot prepare.
+  const auto is_open = [&](const View* view) {
+    const std::string query = "SELECT * FROM main." + quote_name(view->name);
+    return permits(parse_statement(query), nullptr).has_value();
+  };
+  return std::ranges::all_of(*views, is_open) ? SqlResult<void>{} : may;
 }
 
 SqlResult<void> Privileges::check_superuser(std::string_view what) {

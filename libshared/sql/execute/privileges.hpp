@@ -36,7 +36,7 @@ class Privileges {
   uint64_t role() const { return role_; }
   /// Changes the role, and discards the plans.
   void set_role(uint64_t role);
-  /// Runs `body` as the owner of a table or view, and passes that role to it. refused: the role is gone.
+  /// Runs `body` as the owner of a table or view, and passes that role to it. 42501: the role is gone.
   SqlResult<void> as_owner(uint64_t object, const std::function<void(uint64_t)>& body);
   /// Runs the statements that carry out a definition. Owners then also have the rights that were revoked from them, on this table
   /// and on those that the transaction has created. as_owner() implies it for a table.
@@ -77,6 +77,10 @@ class Privileges {
 
   /// Checks a query or change by known_rights(). Another error than 42501: the authorizer cannot prepare it.
   SqlResult<void> check(const ParsedStatement& s, const ViewPaths* paths = nullptr);
+  /// Reads the rights again if a plan for `everybody` may depend on them, as that of another role's view does.
+  Result<void> follow_view_owners() { return role_ == everybody && minds_view_owners_ ? renew_view_owners() : Result<void>{}; }
+  /// False while all plans of a superuser have needed no check.
+  bool minds_view_owners() const { return minds_view_owners_; }
   /// `what`: the subject of the error's message.
   SqlResult<void> check_superuser(std::string_view what);
   /// SE17: checks that whoever has turned foreign keys or triggers off may do so for this change. The plan keeps the verdict.
@@ -98,6 +102,8 @@ class Privileges {
  private:
   void become(uint64_t role);
   void renew_rights();
+  Result<void> renew_view_owners();
+  Result<std::vector<const View*>> views_of_others(const ParsedStatement& s, const ViewPaths* paths);
   Result<void> check_sequence(const Table& sequence, SequenceFunctions::Use use);
   std::vector<std::string> temporary_definitions() const;
 
@@ -107,6 +113,8 @@ class Privileges {
   const CurrentTransaction& txn_;
   AccessDraft draft_{catalog_, [this] { return role_catalog(); }, settings_.options.is_strict};
   uint64_t role_ = everybody;
+  uint64_t session_role_ = everybody;  // the same outside of as_owner()
+  bool minds_view_owners_ = false;
   std::optional<uint64_t> defined_;  // of while_defining()
   uint64_t unforced_ = everybody;    // the role of without_force()
   Rights rights_;

@@ -20,6 +20,18 @@ const Table* target_of(std::string_view tag, const ParsedStatement& s, const Sch
   return s.head.tag == tag && !s.head.object.empty() ? schema.find_table(s.head.object.back()) : nullptr;
 }
 
+/// The table whose partition or materialized query a CREATE VIEW defines; nullptr: none. A change of a partition skips the statement
+/// triggers of its root, and a query turns a table into a materialized view.
+const Table* table_extended_by(const ParsedStatement& s, const Schema& schema) {
+  if (s.head.tag != "CREATE VIEW" || s.head.object.empty()) return nullptr;
+  const ObjectDescriptor as_partition = ObjectDescriptor::decode(s.head.object.back(), s.text, ObjectKind::partition);
+  if (const auto* const partition = std::get_if<PartitionDescriptor>(&as_partition.object))
+    return schema.find_table(partition->root);
+  const ObjectDescriptor made = ObjectDescriptor::decode(s.head.object.back(), s.text);
+  const auto* const query = std::get_if<MaterializedQuery>(&made.object);
+  return query != nullptr ? schema.find_table(query->table) : nullptr;
+}
+
 /// The shell's .schema shows them among the user's.
 bool creates_table_of_sqlite(const ParsedStatement& s) {
   if (s.head.tag != "CREATE TABLE" || s.head.object.empty()) return false;
@@ -64,14 +76,8 @@ SqlResult<void> DefinitionRunner::check_privileges(const ParsedStatement& s) {
       return permission_error({Code::refused, "must be owner of " + name, {}, {}});
     }
   }
-  if (s.head.tag == "CREATE VIEW" &&
-      !s.head.object.empty()) {  // a change of a partition skips the statement triggers of its root
-    const ObjectDescriptor made = ObjectDescriptor::decode(s.head.object.back(), s.text, ObjectKind::partition);
-    const auto* const partition = std::get_if<PartitionDescriptor>(&made.object);
-    const Table* const root = partition != nullptr ? schema->find_table(partition->root) : nullptr;
-    if (root != nullptr && !rights.owns(root->id))
-      return permission_error({Code::refused, "must be owner of table " + root->name, {}, {}});
-  }
+  if (const Table* const table = table_extended_by(s, *schema); table != nullptr && !rights.owns(table->id))
+    return permission_error({Code::refused, "must be owner of table " + table->name, {}, {}});
   for (const DefinitionNames named = DefinitionNames::of(s); const std::string& name : named.parents) {
     const Table* const parent = schema->find_table(name);
     if (parent != nullptr && !rights.may_some(Right::references, parent->id))

@@ -13,10 +13,12 @@ Executed TruncateRunner::run(const ParsedStatement& s, const StatementOptions& o
   const auto schema = txn_.present_schema();
   const Table* const table = work_.temporary().owns("", name) ? nullptr : schema->find_table(name);
   if (table == nullptr) return delete_rows(name, options, false);
-  if (auto may = check_scope(**rights, *schema, table->name, Right::usage); !may) return std::unexpected(may.error());
+  // These phases delete no row, and fire the triggers of the partition alone.
+  const bool of_partition = schema->views.contains(options.partition) &&
+                            (options.truncate_phase == TruncatePhase::before || options.truncate_phase == TruncatePhase::after);
+  const uint64_t object = of_partition ? options.partition : table->id;
+  if (auto may = may_truncate(**rights, *schema, object); !may) return std::unexpected(may.error());
   const bool is_superuser = (*rights)->everything();
-  if (!is_superuser && !(*rights)->may(Right::truncate, table->id))
-    return permission_error(denied("table", table->name, Right::truncate));
   // The gate has to stay closed from before the wait until the commit, which takes a block.
   if (!block_.is_open() && !stack_.is_running() && settings_.options.awaits_writers && uses_gates())
     return commands_.atomically([&] { return run(s, options); }, TransactionBlock::Origin::begin);

@@ -172,7 +172,8 @@ Kind named_type(const Context& context, const Node& type) {
                                     : made_type(context.schema, NameResolver{context.schema, context.path}.type(space, name));
   // Definitions cannot use the row type of a view, because they would not follow its changes.
   if (!made && space != "pg_catalog" && !context.view && !context.is_stored() && type_of_cast(name) == oid::unknown)
-    if (const sql::View* const view = context.schema.find_view(context.stored_name(space, name)))
+    if (const sql::View* const view = context.schema.find_view(context.stored_name(space, name));
+        view != nullptr && view->kind() != sql::ObjectKind::materialized_query)
       made = made_type(context.schema, type_of_composite(view->name));
   const auto known_type = made ? made->type : look_up(others, name);
   Kind kind = known_type ? Kind{.type = *known_type} : kind_of(as_declared(name), true);

@@ -118,7 +118,8 @@ Kind declared_kind(Binder& binder, const Node& type) {
   const std::string relation = context.stored_name(names.at(names.size() - 2).text(), name);
   const sql::View* const view =
       context.columns_of_view && !made_type(context.schema, relation) ? context.schema.find_view(relation) : nullptr;
-  if (view != nullptr && !type["arrayBounds"] && type_of_cast(name) == oid::unknown) {
+  if (view != nullptr && view->kind() != sql::ObjectKind::materialized_query && !type["arrayBounds"] &&
+      type_of_cast(name) == oid::unknown) {
     std::vector<NamedKind> fields = context.columns_of_view(*view);
     for (NamedKind& field : fields) field.kind = variable_kind(field.kind), field.kind.exact = field.kind.type == oid::numeric;
     return record_kind(std::move(fields));

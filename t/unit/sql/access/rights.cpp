@@ -758,3 +758,26 @@ TEST_CASE_FIXTURE(Town, "a REVOKE is not lost when another transaction rebuilds 
   CHECK(run(*database.session(), "ALTER TABLE secret ALTER what TYPE INT USING length(what)") == "");
   CHECK(run(*mayor, "COMMIT").contains("has replaced table secret"));
 }
+
+TEST_CASE_FIXTURE(Town, "SE21: grants that 0.5.0 has stored on hidden objects give nothing, and are in nobody's way") {
+  REQUIRE(test::script(*mayor,
+                       "CREATE TABLE report(what); CREATE VIEW \"report$query\" AS SELECT what FROM secret;"
+                       "CREATE VIEW mood /* kind: enumeration */ (enum_label) AS VALUES ('glad')")
+              .empty());
+  REQUIRE(database.catalog->change_access([](const sql::Schema& schema, sql::Access& access) {
+    for (const char* name : {"report$query", "mood"})
+      sql::add_grant(access, {schema.find_object(name)->id, sql::all_columns, access.find("bob")->id, sql::relation_rights},
+                     sql::GrantSource::owner);
+    return Result<void>{};
+  }));
+  CHECK(run(*bob, "SELECT * FROM \"report$query\"").starts_with("Error: permission denied for view report$query"));
+  CHECK(run(*bob, "SELECT * FROM mood").starts_with("Error: permission denied for view mood"));
+  CHECK(run(*bob, "SELECT name FROM sqlite_schema WHERE name LIKE 'report%'").empty());
+  CHECK(run(*mayor, "PRAGMA rights").empty());
+  CHECK(run(*mayor, "DROP ROLE bob").empty());
+
+  // A dump of that release loads, and the query is listed together with its table.
+  CHECK(run(*mayor, "PRAGMA rights = 'GRANT SELECT ON \"report$query\" TO ada; GRANT SELECT ON report TO ada'").empty());
+  CHECK(run(*ada, "SELECT * FROM \"report$query\"").starts_with("Error: permission denied for view report$query"));
+  CHECK(run(*ada, "SELECT name FROM sqlite_schema ORDER BY 1") == "report\nreport$query\n");
+}

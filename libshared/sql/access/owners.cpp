@@ -1,0 +1,49 @@
+#include "sql/access/owners.hpp"
+
+#include <algorithm>
+
+#include "sql/access/hidden_objects.hpp"
+#include "sql/parse/possible_names.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
+
+namespace ddb::sql {
+
+Error owner_is_missing(const std::string& object) {
+  return access_error(SqlState::insufficient_privilege,
+                      "permission denied for " + object + ": the role that owned it does not exist any more",
+                      "a superuser can give it another owner: ALTER TABLE, VIEW or FUNCTION ... OWNER TO");
+}
+
+bool has_triggers(const Schema& schema, std::string_view table) {
+  return std::ranges::any_of(schema.triggers_of(table), [](const Trigger* trigger) { return !SecurityNote::of(*trigger); });
+}
+
+bool acts_as_owner(const Schema& schema, uint64_t object) {
+  if (schema.routines.contains(object)) return runs_as_owner(schema.routines.at(object));
+  if (!schema.tables.contains(object)) return schema.views.contains(object);
+  const Table& table = schema.tables.at(object);
+  return has_triggers(schema, table.name) || !descriptor_of(table).expiry.empty() ||
+         materialized_query_of(schema, table) != nullptr || (table.text && table.text->content == Content::external);
+}
+
+std::vector<const View*> views_named_by(std::vector<std::string_view> texts, const Schema& schema) {
+  std::vector<const View*> found;
+  const auto add = [&](std::string_view name) {
+    const View* const view = schema.find_view(name);
+    if (view == nullptr || view->kind() == ObjectKind::partition || std::ranges::count(found, view) > 0) return;
+    found.push_back(view);
+    texts.emplace_back(view->sql);
+  };
+  for (size_t next = 0; next < texts.size();) for_each_name(texts[next++], add);
+  return found;
+}
+
+bool belongs_to_superuser(uint64_t object, const Access& grants, const Access& roles) {
+  const uint64_t owner = grants.owner_of(object);
+  const Role* const role = roles.find(owner);
+  return owner == everybody || (role != nullptr && role->superuser);
+}
+
+}  // namespace ddb::sql
