@@ -107,6 +107,34 @@ test_expect_success 'a dump keeps owners and grants, and opens no function whose
 	test_expect_code 1 sql ada hidden -c "SELECT paid()" 2>err && grep "denied for function" err
 '
 
+test_expect_success 'SE22: what a load leaves without its owner does not act with the rights of the loader' '
+	sql boss boss -c "CREATE DATABASE lent OWNER clerk" -c "CREATE DATABASE left_over" &&
+	sql clerk c -c "\\c lent" -c "CREATE TABLE log (who text); CREATE VIEW v AS TABLE log" \
+		-c "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER AS '\''BEGIN NEW.who = current_user; RETURN NEW; END'\''" \
+		-c "CREATE TRIGGER note BEFORE INSERT ON log FOR EACH ROW EXECUTE FUNCTION note()" &&
+	ddb-dump --database lent >lent.sql && sed s/clerk/gone/g lent.sql | ddb-route --database left_over 2>err &&
+	test "$(grep -c "no owner to act as" err)" = 3 && ddb-route --database left_over -c "GRANT ALL ON log, v TO ada" &&
+	for statement in "TABLE v" "INSERT INTO log VALUES (1)"; do
+		test_expect_code 1 sql ada hidden -c "\\c left_over" -c "$statement" 2>err && grep "owned it does not exist" err || return 1
+	done &&
+	ddb-dump --database left_over >left.sql && ddb-route --data again left.sql 2>err && test "$(grep -c "no owner to act as" err)" = 3 &&
+	sql boss boss -c "\\c left_over" -c "ALTER TABLE log OWNER TO ada" &&
+	test_expect_code 1 sql ada hidden -c "\\c left_over" -c "INSERT INTO log VALUES (1)" 2>err && grep "note().*owned it does not exist" err &&
+	sql boss boss -c "\\c left_over" -c "ALTER FUNCTION note OWNER TO ada" &&
+	test "$(sql ada hidden -c "\\c left_over" -c "INSERT INTO log VALUES (1) RETURNING who")" = ada &&
+	sql boss boss -c "DROP DATABASE lent" -c "DROP DATABASE left_over"
+'
+
+test_expect_success 'an option that would restrict a program is obeyed or refused' '
+	for options in "-U clerk" "-U clerk --data again" "--auth password" "--audit more.log"; do
+		eval "set -- $options" && test_expect_code 64 ddb-route "$@" -c "DELETE FROM t" || return 1
+	done &&
+	test_expect_code 64 ddb-route -r "127.0.0.1:$rpc" -U "" -c "DELETE FROM t" &&
+	echo 9,nine >more.csv && test_expect_code 64 ddb-route import -U clerk --no-header more.csv t &&
+	test_expect_code 64 ddb-dump -U clerk 2>err && grep -e "-U needs -r" err &&
+	test_expect_code 64 ddb-route --readonly --pg 127.0.0.1:0 && test_expect_code 64 ddb-route -U clerk --pg 127.0.0.1:0
+'
+
 test_expect_success 'an owner loads a dump, and an adopted database keeps the PRAGMA of SQLite' '
 	sql boss boss -c "CREATE DATABASE own OWNER ada" && remote ada hidden --database own shop.sql &&
 	ddb-route --database own -c "CREATE TABLE tree (id INTEGER PRIMARY KEY, up REFERENCES tree); GRANT INSERT ON tree TO clerk" &&

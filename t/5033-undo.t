@@ -147,6 +147,32 @@ test_expect_success 'a database that was made, filled and dropped within one inc
 	test_expect_code 1 sh undo.sh 2>err && grep "database shop has tables already" err
 '
 
+cat >tenant.sql <<'EOF'
+CREATE TABLE plain (n int); CREATE TABLE fired (n int); CREATE RULE copy AS ON INSERT TO fired DO ALSO INSERT INTO plain VALUES (1);
+CREATE VIEW seen AS TABLE plain; CREATE MATERIALIZED VIEW kept AS TABLE plain;
+CREATE FUNCTION who() RETURNS text LANGUAGE sql SECURITY DEFINER RETURN current_user;
+GRANT ALL ON plain, fired, seen TO app
+EOF
+# ownerless DATABASE: nothing of tenant.sql acts there, and the rest works.
+ownerless() {
+	for ownerless_step in 'app SELECT who()' 'app TABLE seen' 'app INSERT INTO fired VALUES (1)' 'ddb REFRESH MATERIALIZED VIEW kept'; do
+		test_expect_code 1 psql -Xq -U "${ownerless_step%% *}" "${DDB_PG%/*}/$1" -c "${ownerless_step#* }" 2>err &&
+			grep 'owned it does not exist' err || return 1
+	done
+	is 0 psql -XAt -U app "${DDB_PG%/*}/$1" -c 'SELECT count(*) FROM plain' && is 0 psql -XAt "${DDB_PG%/*}/$1" -c 'SELECT count(*) FROM seen'
+}
+
+test_expect_success 'SE22: what is restored without its owner does not act, nor does a copy of it' '
+	pg -c "CREATE ROLE tenant LOGIN" -c "CREATE DATABASE rented OWNER tenant" && psql -Xq -v ON_ERROR_STOP=1 -U tenant "${DDB_PG%/*}/rented" -f tenant.sql &&
+	ddb-backup full --rate 0 with-tenant && pg -c "DROP DATABASE rented" -c "DROP ROLE tenant" &&
+	ddb-backup restore with-tenant --database rented 2>err && grep "no owner to act as for .*function who()" err &&
+	pg -c "CREATE ROLE tenant LOGIN" && ownerless rented && pg -c "CREATE DATABASE sublet TEMPLATE rented" && ownerless sublet &&
+	psql -Xq "${DDB_PG%/*}/rented" -c "ALTER FUNCTION who OWNER TO tenant" && is tenant psql -XAt -U app "${DDB_PG%/*}/rented" -c "SELECT who()" &&
+	psql -Xq "${DDB_PG%/*}/rented" -c "DROP TABLE fired" && pg -c "ALTER ROLE tenant RENAME TO former" &&
+	ddb-backup restore with-tenant --database rented -t fired 2>err && grep "no owner to act as for table fired:" err &&
+	test_expect_code 1 psql -Xq -U app "${DDB_PG%/*}/rented" -c "INSERT INTO fired VALUES (1)" && pg -c "DROP DATABASE rented" -c "DROP DATABASE sublet"
+'
+
 test_expect_success 'a role that the cluster lacks is named; the markers of a killed restore do not stay' '
 	ddb-backup restore saved --data elsewhere -t audit 2>err && grep "has no role app" err &&
 	before=$(now) && ddb-route --txn-id pay -c "UPDATE step SET n = n + 10" && ddb-backup incr saved &&

@@ -178,9 +178,8 @@ class Restorer {
       if (!done && !keeps_rows && is_away(target.drafts.discard(target.ticket, 0, loads))) break;
       if (done && is_away(target.drafts.settled())) break;  // whoever asks for the tables now finds them
     }
-    if (done && !lacking_roles_.empty())
-      connection_.note(fmt::format("the cluster has no role {}: what it owned belongs to superusers, and its rights are left out",
-                                   fmt::join(lacking_roles_, ", no role ")));
+    if (done)
+      for (const std::string& warning : warnings_) connection_.note(warning);
     for (ending_ = true; !ended_;) connection_.sleep(options_.refresh_interval / 10);
     shared_.end();
     return done;
@@ -302,8 +301,9 @@ class Restorer {
     sql::Access access = scope_ == Scope::tables ? before : sql::Access{before.next_role, before.secret, before.roles};
     RoleMap roles{*saved, *present};
     access.size_limit = before.size_limit;
-    roles.copy_rights(rights, access);
-    lacking_roles_ = roles.lacking();
+    roles.copy_rights(rights, schema, access);
+    for (std::string& warning : roles.warnings())
+      if (std::ranges::count(warnings_, warning) == 0) warnings_.push_back(std::move(warning));
     if (access != before) schema.access = std::make_shared<const sql::Access>(std::move(access));
     return {};
   }
@@ -441,7 +441,7 @@ class Restorer {
   const sql::CatalogOptions options_;
   Checkpoints checkpoints_;
   ClusterLock lock_;
-  std::set<std::string> lacking_roles_;
+  std::vector<std::string> warnings_;
   SharedLease shared_{connection_.meta()};
   std::deque<Target> targets_;
   std::map<uint64_t, const Renumbering*> ids_by_database_;  // by the saved number

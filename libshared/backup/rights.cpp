@@ -1,5 +1,13 @@
 #include "backup/rights.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <span>
+
+#include "sql/access/owners.hpp"
+#include "sql/access/scopes.hpp"
+
 namespace ddb::backup {
 
 std::optional<uint64_t> RoleMap::present_id(uint64_t saved) {
@@ -11,12 +19,28 @@ std::optional<uint64_t> RoleMap::present_id(uint64_t saved) {
   return std::nullopt;
 }
 
-void RoleMap::copy_rights(const sql::Access& from, sql::Access& to) {
-  // The objects of a dropped role get an id that no role reaches. Without an owner, its views and functions would have all rights.
-  constexpr uint64_t dropped_role_bit = sql::predefined::read_all_data / 2;
+std::vector<std::string> RoleMap::warnings() const {
+  constexpr size_t told_max = 20;
+  std::vector<std::string> lines;
+  if (!lacking_.empty())
+    lines.push_back(fmt::format(
+        "the cluster has no role {}: its rights are left out, and superusers get what it owned, unless that acts as its owner",
+        fmt::join(lacking_, ", no role ")));
+  if (!orphans_.empty())
+    lines.push_back(fmt::format("no owner to act as for {}{}: use ALTER ... OWNER TO, or create the role and restore again",
+                                fmt::join(std::span{orphans_}.first(std::min(orphans_.size(), told_max)), ", "),
+                                orphans_.size() > told_max ? fmt::format(" and {} more", orphans_.size() - told_max) : ""));
+  return lines;
+}
+
+void RoleMap::copy_rights(const sql::Access& from, const sql::Schema& schema, sql::Access& to) {
   for (const sql::Owner& owner : from.owners) {
-    if (const auto role = present_id(owner.role)) to.owners.push_back({owner.object, *role, owner.revoked});
-    else if (saved_.find(owner.role) == nullptr) to.owners.push_back({owner.object, owner.role | dropped_role_bit});
+    const auto role = present_id(owner.role);
+    const sql::Role* const was = saved_.find(owner.role);
+    const bool is_orphan = !role && (was == nullptr || !was->superuser) && sql::acts_as_owner(schema, owner.object);
+    if (role) to.owners.push_back({owner.object, *role, owner.revoked});
+    else if (is_orphan || was == nullptr) to.owners.push_back({owner.object, owner.role | sql::missing_owner});
+    if (is_orphan) orphans_.push_back(sql::describe_object(schema, owner.object));
   }
   for (const sql::Grant& grant : from.grants) {
     const auto role = present_id(grant.role);

@@ -5,8 +5,9 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
-#include "sql/parse/access.hpp"
+#include "sql/parse/schema.hpp"
 
 namespace ddb::backup {
 
@@ -16,17 +17,19 @@ class RoleMap {
   /// The Access of the main databases, which have the roles. Borrows both.
   RoleMap(const sql::Access& saved, const sql::Access& present) : saved_{saved}, present_{present} {}
 
-  /// Adds the owners, grants, default grants and audits of `from` to `to`, except those of roles that the cluster lacks.
-  void copy_rights(const sql::Access& from, sql::Access& to);
-  /// The names of those.
-  const std::set<std::string>& lacking() const { return lacking_; }
+  /// Adds the owners, grants, default grants and audits of `from` to `to`, except those of roles that the cluster lacks. What such
+  /// a role owned goes to superusers, unless it would then act with more rights than it had (SE22). `schema` has the objects.
+  void copy_rights(const sql::Access& from, const sql::Schema& schema, sql::Access& to);
+  /// Lines that tell the user what was left out.
+  std::vector<std::string> warnings() const;
 
  private:
   std::optional<uint64_t> present_id(uint64_t saved);
 
   const sql::Access& saved_;
   const sql::Access& present_;
-  std::set<std::string> lacking_;
+  std::set<std::string> lacking_;     // names of roles
+  std::vector<std::string> orphans_;  // objects that cannot act
 };
 
 }  // namespace ddb::backup

@@ -2,12 +2,40 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "sql/access/listing.hpp"
+#include "sql/access/owners.hpp"
+#include "sql/access/scopes.hpp"
+#include "sql/parse/possible_names.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::sql {
+
+namespace {
+
+/// SE22. Returns the object of an OWNER TO if it would act with the rights of its loader. Only the loader may call a SECURITY
+/// DEFINER function by now, but a trigger calls it for anybody.
+std::optional<uint64_t> acting_object_of(const ParsedStatement& step, const Schema& schema) {
+  const auto parsed = parse_access(step);
+  const auto* const altered = parsed ? std::get_if<request::AlterObject>(&*parsed) : nullptr;
+  if (altered == nullptr || altered->is_schema || altered->sets != request::AlterObject::Sets::owner) return std::nullopt;
+  const Table* const table = schema.find_table(altered->object.name);
+  const SchemaObject* const object = schema.find_object(altered->object.name);
+  if (table == nullptr && object == nullptr) return std::nullopt;
+  const uint64_t id = table != nullptr ? table->id : object->id;
+  const auto may_call_it = [&](const auto& entry) {
+    const auto& call = descriptor_of(entry.second).function;
+    return call && may_name(call->source, object->identity.name);
+  };
+  if (schema.routines.contains(id) && std::ranges::none_of(schema.triggers, may_call_it)) return std::nullopt;
+  return acts_as_owner(schema, id) ? std::optional{id} : std::nullopt;
+}
+
+}  // namespace
 
 SqlResult<Outcome> RightsPragmas::list(const ParsedStatement& s) {
   Outcome outcome{result_of(s), {{"name", ""}, {"statements", ""}}};
@@ -42,15 +70,26 @@ Executed RightsPragmas::restore(const ParsedStatement& s) {
   }
   return commands_.atomically([&]() -> Executed {
     StatementResult result = result_of(s);
+    const auto warn = [&](const std::string& warning) {
+      if (warned_.insert(warning).second) result.warnings.push_back(warning);
+    };
     for (const auto& [step, what] : steps) {
       auto done = access_.run(step, what);
       if (done) continue;
-      if (done.error().sqlstate != SqlState::undefined_object && done.error().sqlstate != SqlState::insufficient_privilege)
-        return done;
-      const std::string warning = "some owners and rights are not restored: " + done.error().error.message;
-      if (warned_.insert(warning).second) result.warnings.push_back(warning);
-      const bool lacks_role = step.is(0, "REVOKE") && done.error().sqlstate == SqlState::undefined_object;
-      if (!step.is(0, "GRANT") && !step.is(1, "DEFAULT") && !step.is(1, "DATABASE") && !lacks_role) break;
+      const bool lacks_role = done.error().sqlstate == SqlState::undefined_object;
+      // Dumps of 0.5.0 have grants on hidden objects.
+      const bool lacks_relation = step.is(0, "GRANT") && done.error().sqlstate == SqlState::undefined_table;
+      if (!lacks_role && !lacks_relation && done.error().sqlstate != SqlState::insufficient_privilege) return done;
+      warn("some owners and rights are not restored: " + done.error().error.message);
+      const auto schema = txn_.present_schema();
+      if (const auto object =
+              lacks_role && privileges_.known_rights().everything() ? acting_object_of(step, *schema) : std::nullopt) {
+        if (const auto left = privileges_.add(borrowed(catalog_), {{Owner{*object, missing_owner}}}); !left)
+          return refuse(left.error());
+        warn("no owner to act as for " + describe_object(*schema, *object) + ": use ALTER ... OWNER TO");
+      }
+      if (!step.is(0, "GRANT") && !step.is(1, "DEFAULT") && !step.is(1, "DATABASE") && !(step.is(0, "REVOKE") && lacks_role))
+        break;
     }
     return result;
   });
