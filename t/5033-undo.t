@@ -151,6 +151,7 @@ cat >tenant.sql <<'EOF'
 CREATE TABLE plain (n int); CREATE TABLE fired (n int); CREATE RULE copy AS ON INSERT TO fired DO ALSO INSERT INTO plain VALUES (1);
 CREATE VIEW seen AS TABLE plain; CREATE MATERIALIZED VIEW kept AS TABLE plain;
 CREATE FUNCTION who() RETURNS text LANGUAGE sql SECURITY DEFINER RETURN current_user;
+CREATE TABLE brief (at timestamptz); ALTER TABLE brief ALTER at EXPIRE AFTER '1 day';
 GRANT ALL ON plain, fired, seen TO app
 EOF
 # ownerless DATABASE: nothing of tenant.sql acts there, and the rest works.
@@ -159,7 +160,8 @@ ownerless() {
 		test_expect_code 1 psql -Xq -U "${ownerless_step%% *}" "${DDB_PG%/*}/$1" -c "${ownerless_step#* }" 2>err &&
 			grep 'owned it does not exist' err || return 1
 	done
-	is 0 psql -XAt -U app "${DDB_PG%/*}/$1" -c 'SELECT count(*) FROM plain' && is 0 psql -XAt "${DDB_PG%/*}/$1" -c 'SELECT count(*) FROM seen'
+	! ddb-route expire --database "$1" 2>err && grep 'brief.*owned it does not exist' err &&
+		is 0 psql -XAt -U app "${DDB_PG%/*}/$1" -c 'SELECT count(*) FROM plain' && is 0 psql -XAt "${DDB_PG%/*}/$1" -c 'SELECT count(*) FROM seen'
 }
 
 test_expect_success 'SE22: what is restored without its owner does not act, nor does a copy of it' '

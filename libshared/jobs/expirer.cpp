@@ -14,6 +14,7 @@
 #include "pg/type/types.hpp"
 #include "pg/type/zone.hpp"
 #include "proto/cluster_time.hpp"
+#include "sql/access/owners.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/row/sql_clock.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -182,6 +183,9 @@ Result<void> Expirer::expire(gateway::OpenDatabase& database, const sql::Schema&
   sql::TableExpiry expiry{*session, table, job.rule, *now_ms * 1000, std::move(options)};
   auto done = options_.dry_run ? expiry.count() : expiry.erase();
   counts = expiry.counts();
+  if (const auto main = gateway_.schema();
+      !done && owner != sql::everybody && main->access && main->access->find(owner) == nullptr)
+    return std::unexpected(sql::owner_is_missing(table.name));
   return done;
 }
 
