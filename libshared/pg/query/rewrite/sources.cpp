@@ -13,6 +13,7 @@
 #include "pg/query/tree/correlation.hpp"
 #include "pg/query/tree/table_functions.hpp"
 #include "pg/query/tree/walk.hpp"
+#include "pg/type/namespaces.hpp"
 
 namespace ddb::pg::queries {
 
@@ -57,7 +58,7 @@ From read_transition_table(const From& bound) {
   return subquery_source(std::move(rows), bound.id);
 }
 
-From read_sequence(const From& bound) {
+From read_sequence(const sql::Schema& schema, const From& bound) {
   const std::string name = sql::quote_name(bound.name);
   const Value last = call("sequence_last_value", oid::int8, {name});
   const Value uncalled = call("sequence_uncalled_value", oid::int8, {name});
@@ -66,7 +67,8 @@ From read_sequence(const From& bound) {
   return subquery_source(
       {.targets = {{"last_value", value}, {"log_cnt", integer_constant(0)}, {"is_called", null_test(given, true)}},
        .from = {From{.name = "pg_sequence"}},
-       .where = infix(column_value("", "seqrelid"), Operator::equal, call("pg_regclass", regclass, {name}))},
+       .where =
+           infix(column_value("", "seqrelid"), Operator::equal, call("pg_regclass", regclass, {bound_name(schema, bound.name)}))},
       bound.id);
 }
 
@@ -114,7 +116,7 @@ From read_leaf(Rewriter& rewriter, const From& bound) {
     case From::Shape::function: return read_sqlite_function(rewriter, bound);
     case From::Shape::common: return marked(read_common(rewriter, bound));
     case From::Shape::transition: return marked(read_transition_table(bound));
-    case From::Shape::sequence: return marked(read_sequence(bound));
+    case From::Shape::sequence: return marked(read_sequence(rewriter.context.schema, bound));
     default: return marked(bound.view != nullptr ? read_view(rewriter, bound) : bound);
   }
 }
