@@ -28,6 +28,14 @@ bool writes_only_by_views(const Statement& statement) {
   return !sql::effects_of(s, s.all()).writes;
 }
 
+/// The portal compares only names and declared types, and an expression has none of the latter.
+bool has_same_result_types(const Statement& before, const Statement& now) {
+  const auto same = [](const NamedKind& a, const NamedKind& b) {
+    return a.kind.type == b.kind.type || a.kind.type == oid::unknown || b.kind.type == oid::unknown;
+  };
+  return std::ranges::equal(before.written.columns, now.written.columns, same);
+}
+
 }  // namespace
 
 Reading Planner::reading_of(const sql::Schema& schema, std::string_view text, std::span<const uint32_t> parameter_types) {
@@ -198,14 +206,8 @@ SqlResult<void> Planner::may_run(const Statement& statement) const {
   return statement.may_lock(connection_.session());
 }
 
-/// A prepared statement is valid while this pointer stays the same.
-std::shared_ptr<const sql::Schema> Planner::schema_of_names() {
-  if (!connection_.is_open()) return state_.surroundings.schema();
-  return schemas_.temporary_tables().empty() ? connection_->present_schema() : schemas_.with_temporaries();
-}
-
 SqlResult<std::shared_ptr<Statement>> Planner::planned(std::string_view text, std::vector<uint32_t> types) {
-  const auto present = schema_of_names();
+  const auto present = schemas_.with_temporaries();
   auto made = read(text, types);
   if (!made) return made;
   Statement& statement = **made;
@@ -227,13 +229,16 @@ SqlResult<std::shared_ptr<Statement>> Planner::statement_to_run(const std::strin
   if (transaction_.has_failed() || std::holds_alternative<BeginCommand>(kept->command) ||
       std::holds_alternative<EndCommand>(kept->command))
     return kept;
-  if (origin.schema.lock() == schema_of_names() && origin.styles == state_.settings.zone().styles() &&
+  if (auto known = look_for(kept->text); !known) return std::unexpected(known.error());
+  if (origin.schema.lock() == schemas_.with_temporaries() && origin.styles == state_.settings.zone().styles() &&
       (!origin.path || (origin.role == state_.environment.role && origin.path == state_.settings.get("search_path"))))
     return kept;
   auto again = planned(kept->text, origin.types);
   // The client goes on sending and expecting the types that it was told.
   if (again && (*again)->parameter_types != kept->parameter_types) again = planned(kept->text, kept->parameter_types);
   if (!again) return again;
+  if (!kept->types.empty() && !has_same_result_types(*kept, **again))
+    return sql::refuse(Error{SqlState::feature_not_supported, "cached plan must not change result type"}.with(Cause::stale_plan));
   (*again)->columns = kept->columns, (*again)->types = kept->types;
   return **found = *std::move(again);
 }

@@ -56,7 +56,6 @@ class Planner {
   SqlResult<std::optional<CheckedChange>> with_checks(const std::string& sql, bool may_upsert, const sql::ViewPaths* paths);
 
  private:
-  std::shared_ptr<const sql::Schema> schema_of_names();
   std::shared_ptr<const sql::Schema> schema_for(std::string_view text);
   SqlResult<std::shared_ptr<Statement>> read_explained_execute(std::string_view text, size_t at);
   SqlResult<std::shared_ptr<Statement>> planned(std::string_view text, std::vector<uint32_t> types);
