@@ -74,6 +74,7 @@ class Diagnosis {
       services();
       jobs();
       migrations();
+      std::ranges::move(crash_problems(health_.crashes, health_.now), std::back_inserter(problems_));
       backup();
       clocks();
       if (health_.clocks) std::ranges::move(clock_problems(*health_.clocks), std::back_inserter(problems_));

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "env/clock.hpp"
+#include "keeper/crashes.hpp"
 #include "keeper/faults.hpp"
 #include "policy/copies.hpp"
 #include "policy/replica_counts.hpp"
@@ -143,6 +144,7 @@ struct ClusterHealth {
   std::vector<KeyEnd> keys{};
   std::optional<proto::ClocksStatus> clocks{};  // as the oracle's leader says
   std::vector<JobHealth> jobs{};
+  std::vector<Crash> crashes{};
   std::vector<IdleMigration> idle_migrations{};
   std::map<std::string, proto::ProbeReply> gateway_probes{};  // by address
   std::vector<Fault> faults{};                                // those of find_faults() that have lasted (DG4)

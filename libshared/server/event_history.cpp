@@ -19,7 +19,8 @@ namespace {
 constexpr uint64_t repeat_millis = 60'000;
 
 bool is_start_or_stop(const proto::Event& event) {
-  return event.line.starts_with("event=started") || event.line == "event=stopping" || event.line.starts_with("event=failed");
+  return event.line.starts_with("event=started") || event.line == "event=stopping" || event.line.starts_with("event=failed") ||
+         event.line.starts_with("event=crashed");
 }
 
 /// A full disk loses events, and nothing else.

@@ -11,6 +11,7 @@
 
 #include "base/cause.hpp"
 #include "wal/private_files.hpp"
+#include "net/signal_stack.hpp"
 
 namespace ddb::server {
 
@@ -146,6 +147,7 @@ Result<bool> NodeStores::mend(const NodeStoresOptions& options, const Events& ev
 
 /// On the store's own thread.
 void NodeStores::live(Other& other, const NodeServerOptions& options, Events events) {
+  net::SignalStack stack;
   std::optional<Error> failure;
   events.failed = [&](const Error& error) {
     failure = error;

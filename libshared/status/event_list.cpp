@@ -33,6 +33,9 @@ constexpr std::array wordings{
     Wording{"killed", "started after a kill or a power failure[, version {version}]"},
     Wording{"stopping", "was told to stop"},
     Wording{"failed", "failed: {text}"},
+    Wording{"crashed",
+            "crashed with {signal}[ from process {sender}][ at the assertion {assertion}][ after an exception {exception}]"
+            "[, in a request \"{request}\"][ with a {pushdown}][ to range {range}][, in {statement}]"},
     Wording{"trouble", "{text}"},
     Wording{"peer_silent", "[node {node}][oracle {oracle}] is silent", 10},
     Wording{"peer_back", "[node {node}][oracle {oracle}] is back after {after}", 10},

@@ -26,6 +26,7 @@
 #include "sql/catalog/schema_store.hpp"
 #include "sql/row/spans.hpp"
 #include "status/certificate_expiry.hpp"
+#include "status/crashes.hpp"
 #include "status/databases.hpp"
 #include "status/hot_ranges.hpp"
 #include "status/probes.hpp"
@@ -143,6 +144,7 @@ class Looker {
     read_disks();
     read_tables();
     read_jobs();
+    health_.crashes = read_crashes(admin_client_, health_);
     read_databases();
     if (auto full = full_databases(cluster_, scheduler_, static_cast<uint64_t>(health_.now) * 1000))
       health_.full_databases = *std::move(full);

@@ -14,7 +14,7 @@ Result<void> serve(cli::Context& context, const ServeOptions& options) {
   server.metrics.program = context.tool_name();
   server.metrics.version = cli::version;
   server.spin = options.spin;
-  cli::Daemon daemon{options.log, options.spin};
+  cli::Daemon daemon{options.log, options.spin, server.directories.empty() ? "" : server.directories.front()};
   return daemon.run<server::NodeStores>(server, "stopping: handing over leaderships");
 }
 

@@ -9,7 +9,7 @@ Result<void> serve(const ServeOptions& options) {
   server::OracleServerOptions server = options.server;
   server.metrics.program = "ddb-oracle";
   server.metrics.version = cli::version;
-  return cli::Daemon{options.log, options.spin}.run<server::OracleServer>(server, "stopping");
+  return cli::Daemon{options.log, options.spin, server.directory}.run<server::OracleServer>(server, "stopping");
 }
 
 }  // namespace ddb::oracle
