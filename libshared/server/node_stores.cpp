@@ -10,8 +10,8 @@
 #include <utility>
 
 #include "base/cause.hpp"
-#include "wal/private_files.hpp"
 #include "net/signal_stack.hpp"
+#include "wal/private_files.hpp"
 
 namespace ddb::server {
 

@@ -28,6 +28,7 @@
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/firing_triggers.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -383,7 +384,7 @@ struct Authorizer::Impl final : Examiner {
     if (right == Right::select && query.empty()) return {};
     const auto rights = view != nullptr && right == Right::select ? rights_of_view(id) : rights_of_owner(id);
     if (rights && rights->everything() && !may_read_lesser_view(query)) return {};
-    if (!rights && view == nullptr && query.empty() && !has_triggers(*schema, name)) return {};
+    if (!rights && view == nullptr && query.empty() && !has_firing_triggers(*schema, name)) return {};
     if (!rights) return refuse(owner_is_missing(name));
     if (!query.empty()) {
       const auto inside = touched_by(query);

@@ -4,8 +4,8 @@
 
 #include "sql/access/hidden_objects.hpp"
 #include "sql/parse/possible_names.hpp"
+#include "sql/schema_text/firing_triggers.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
-#include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
@@ -16,15 +16,11 @@ Error owner_is_missing(const std::string& object) {
                       "a superuser can give it another owner: ALTER TABLE, VIEW or FUNCTION ... OWNER TO");
 }
 
-bool has_triggers(const Schema& schema, std::string_view table) {
-  return std::ranges::any_of(schema.triggers_of(table), [](const Trigger* trigger) { return !SecurityNote::of(*trigger); });
-}
-
 bool acts_as_owner(const Schema& schema, uint64_t object) {
   if (schema.routines.contains(object)) return runs_as_owner(schema.routines.at(object));
   if (!schema.tables.contains(object)) return schema.views.contains(object);
   const Table& table = schema.tables.at(object);
-  return has_triggers(schema, table.name) || !descriptor_of(table).expiry.empty() ||
+  return has_firing_triggers(schema, table.name) || !descriptor_of(table).expiry.empty() ||
          materialized_query_of(schema, table) != nullptr || (table.text && table.text->content == Content::external);
 }
 

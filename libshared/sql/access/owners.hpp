@@ -18,9 +18,6 @@ constexpr std::string_view missing_owner_name = "pg_missing_owner";
 /// 42501, with the remedy. `object`: its stored name.
 Error owner_is_missing(const std::string& object);
 
-/// Whether a table has triggers or rules. Policies, which are stored as triggers, do not count.
-bool has_triggers(const Schema& schema, std::string_view table);
-
 /// True for a view, a SECURITY DEFINER function, a materialized view, and a table with triggers, rules, expiry or external content.
 bool acts_as_owner(const Schema& schema, uint64_t object);
 
