@@ -277,7 +277,7 @@ int main(int argc, char** argv) {
     if (!serves && (!serve.metrics.host.empty() || serve.slow != Duration::zero()))
       return fail(Code::usage, "--metrics and --slow are for servers", "add --listen, --pg or --http");
     if (!serves && (!serve.auth.empty() || !serve.audit.empty()))
-      return fail(Code::usage, "--auth and --audit are for servers", "add --listen, --pg or --http");
+      context.note("warning: --auth and --audit have no effect without --listen, --pg or --http");
     if (serves && filter.read_only)
       return fail(Code::usage, "--readonly is not for servers", "leave it out, and grant the clients' roles only SELECT");
     if (serves && !where.gateway.host.empty()) return fail(Code::usage, "--listen, --pg and --http serve a cluster", "leave out -r");
