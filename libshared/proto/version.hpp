@@ -3,7 +3,7 @@
 
 namespace ddb::proto {
 
-inline constexpr const char* program_version = "0.5.0";
+inline constexpr const char* program_version = "0.6.0";
 
 /// Behind it, a gateway's name; the value is its program's version as text, under its lease. Not there: an earlier release.
 inline constexpr const char* gateway_version_prefix = "gateway_version/";

@@ -1,5 +1,5 @@
 # A cluster in Kubernetes: StatefulSets of oracles and nodes, and a Deployment of gateways with automatic upkeep.
-# It needs the Secret ddb-certs, and the name of your image in place of "ddb:0.5.0". See ddb-container(7).
+# It needs the Secret ddb-certs, and the name of your image in place of "ddb:0.6.0". See ddb-container(7).
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: ddb}
@@ -45,7 +45,7 @@ spec:
         - {name: certs, secret: {secretName: ddb-certs, defaultMode: 0440}}
       containers:
         - name: oracle
-          image: ddb:0.5.0
+          image: ddb:0.6.0
           args:
             - ddb-oracle
             - serve
@@ -103,7 +103,7 @@ spec:
         - {name: certs, secret: {secretName: ddb-certs, defaultMode: 0440}}
       containers:
         - name: node
-          image: ddb:0.5.0
+          image: ddb:0.6.0
           args:
             - ddb-node
             - serve
@@ -143,7 +143,7 @@ spec:
         - {name: certs, secret: {secretName: ddb-certs, defaultMode: 0440}}
       containers:
         - name: gateway
-          image: ddb:0.5.0
+          image: ddb:0.6.0
           args:
             - ddb-route
             - --pg=0.0.0.0:5432
@@ -153,7 +153,7 @@ spec:
           volumeMounts:
             - {name: certs, mountPath: /etc/ddb/certs, readOnly: true}
         - name: upkeep
-          image: ddb:0.5.0
+          image: ddb:0.6.0
           args:
             - ddb-split
             - auto
