@@ -29,7 +29,7 @@ std::optional<uint64_t> acting_object_of(const ParsedStatement& step, const Sche
   const uint64_t id = table != nullptr ? table->id : object->id;
   const auto may_call_it = [&](const auto& entry) {
     const auto& call = descriptor_of(entry.second).function;
-    return call && may_name(call->source, object->identity.name);
+    return call && std::ranges::count(possible_names(call->source), to_lower(object->identity.name), &PossibleName::name) > 0;
   };
   if (schema.routines.contains(id) && std::ranges::none_of(schema.triggers, may_call_it)) return std::nullopt;
   return acts_as_owner(schema, id) ? std::optional{id} : std::nullopt;
