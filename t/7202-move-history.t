@@ -133,9 +133,15 @@ test_expect_success 'a table whose snapshot the stream has not reached is copied
 	ddb-move copy "$pg" "$ddb" >out && grep public.sale out && have_same_sales
 '
 
-test_expect_success 'the way back refuses a restored PostgreSQL, and sends the changes again without its cursor' '
-	ddb-move finish --quiet-for 1ms --back cursor "$pg" "$ddb" && keep_image opened &&
-	on "$ddb" "INSERT INTO sale VALUES (2001)" && test_start follow ddb-move follow "$ddb" "$pg" &&
+test_expect_success 'the way back refuses a ddb that has lost the last changes that PostgreSQL got' '
+	ddb-move finish --quiet-for 1ms --back cursor "$pg" "$ddb" && cluster_down && cp -a "$cluster" image && cluster_up &&
+	on "$ddb" "INSERT INTO sale VALUES (2000)" && ddb-move follow --once "$ddb" "$pg" &&
+	cluster_down && mv "$cluster" whole-cluster && mv image "$cluster" && cluster_up && refuses 1 "gone back to a snapshot" finish "$ddb" "$pg" &&
+	cluster_down && rm -r "$cluster" && mv whole-cluster "$cluster" && cluster_up && ddb-move verify "$ddb" "$pg"
+'
+
+test_expect_success 'it refuses a restored PostgreSQL, and sends the changes again without its cursor' '
+	keep_image opened && on "$ddb" "INSERT INTO sale VALUES (2001)" && test_start follow ddb-move follow "$ddb" "$pg" &&
 	test_within 60 have_same_sales && on "$ddb" "INSERT INTO sale VALUES (2002)" && test_within 60 have_same_sales && { test_stop follow || :; } &&
 	return_to opened && on "$ddb" "INSERT INTO sale VALUES (2003)" &&
 	refuses 1 "was restored" follow --once "$ddb" "$pg" && refuses 1 "was restored" finish "$ddb" "$pg" &&

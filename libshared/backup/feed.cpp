@@ -332,6 +332,8 @@ class Feed {
             fmt::format("the consumer was restored or has failed over: it has the changes up to {}, and was told those up to {}",
                         shown(options_.applied), shown(position_.told)),
             "remove " + options_.cursor + " to have them told again, if they are still kept");
+      // The last run may have ended between a batch and the saving of its cursor. The cluster must remember that batch too (J36).
+      if (options_.applied > position_.at && position_.id != 0) position_.told = options_.applied;
       // Tables that the command line no longer names were not dropped.
       std::erase_if(position_.followed.tables, [&](const sql::Table& table) { return !is_wanted(table.name); });
       // The copy may compute a column by a function of sqlite3's shell, and would refuse its values.
