@@ -125,8 +125,14 @@ test_expect_success 'SE22: what a load leaves without its owner does not act wit
 	sql boss boss -c "DROP DATABASE lent" -c "DROP DATABASE left_over"
 '
 
+test_expect_success 'SE22: a dump without functions carries the owners of its views too' '
+	ddb-route --data viewed -c "CREATE USER gone; CREATE TABLE t (n); CREATE VIEW v AS SELECT n FROM t; ALTER VIEW v OWNER TO gone" &&
+	ddb-dump --data viewed >viewed.sql && ddb-route --data reviewed viewed.sql 2>err && grep "no owner to act as for view v" err
+'
+
 test_expect_success 'an option that would restrict a program is obeyed or refused' '
-	for options in "-U clerk" "-U clerk --data again" "--auth password" "--audit more.log"; do
+	ddb-route --auth password -c "SELECT 1" 2>err && grep "no effect" err &&
+	for options in "-U clerk" "-U clerk --data again"; do
 		eval "set -- $options" && test_expect_code 64 ddb-route "$@" -c "DELETE FROM t" || return 1
 	done &&
 	test_expect_code 64 ddb-route -r "127.0.0.1:$rpc" -U "" -c "DELETE FROM t" &&

@@ -9,6 +9,7 @@
 #include "shell/row_columns.hpp"
 #include "shell/same_rows.hpp"
 #include "shell/text_dump.hpp"
+#include "sql/access/owners.hpp"
 #include "sql/parse/group_request.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
@@ -82,7 +83,15 @@ class Dump {
       const sql::SchemaObject* const object = schema_->find_object(one.first);
       return one.first.empty() || (object != nullptr && (object->kind() == sql::ObjectKind::routine || object->kind() == sql::ObjectKind::schema));
     };
-    if (std::ranges::none_of(listed.found, is_open) && (!schema_->access || schema_->access->invoker_views.empty())) return {};
+    // SE22: without its owner, a view or a trigger would act with the rights of whoever loads it.
+    const auto acts = [&](const auto& one) {
+      const sql::Table* const table = schema_->find_table(one.first);
+      const sql::SchemaObject* const object = schema_->find_object(one.first);
+      const uint64_t id = table != nullptr ? table->id : object != nullptr ? object->id : sql::the_database;
+      return (!schema_->access || schema_->access->owner_of(id) != sql::everybody) && sql::acts_as_owner(*schema_, id);
+    };
+    const bool has_invokers = schema_->access && !schema_->access->invoker_views.empty();
+    if (std::ranges::none_of(listed.found, is_open) && std::ranges::none_of(listed.found, acts) && !has_invokers) return {};
     for (const auto& [name, statements] : listed.found) {
       if (!wanted(name) || (!name.empty() && schema_->find_table(name) == nullptr && schema_->find_object(name) == nullptr)) continue;
       if (sink_.keeps_rights()) {
