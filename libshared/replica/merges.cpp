@@ -20,7 +20,7 @@ bool Merges::look_at(Replica& replica) {
   if (const auto absorbed = replica.take_absorbed()) {
     if (DDB_KEEPS("A5.commit")) log_commit_(replica);
     if (Replica* right = replicas_.find(*absorbed)) {
-      if (right->awaits_rows()) replica.lose_rows();  // H4
+      if (right->awaits_rows()) replica.lose_rows();                                                       // H4
       if (const auto bequest = right->bequest(Machine::Heir::left_neighbour)) replica.told({}, *bequest);  // K12
       lifecycle_.destroy_absorbed(*right);
     }
@@ -32,7 +32,8 @@ bool Merges::look_at(Replica& replica) {
 
 bool Merges::has_reached(const proto::Absorb& right) const {
   const Replica* here = replicas_.find(right.right);
-  const bool there = here != nullptr && here->initialised() && !here->is_being_installed() && here->raft().applied_index() >= right.frozen_at;
+  const bool there =
+      here != nullptr && here->initialised() && !here->is_being_installed() && here->raft().applied_index() >= right.frozen_at;
   return there && here->frozen() != nullptr && here->frozen()->index == right.frozen_at;
 }
 
@@ -60,9 +61,10 @@ bool Merges::bring_up(Replica& left, const proto::Absorb& right) {
     return false;
   }
   turn_.failed = Error{Code::bad_data,
-                       fmt::format("range {} is to become part of range {}, but is not here as far as entry {}", right.right.value,
-                                   left.range().value, right.frozen_at.value),
-                       damaged_store_advice, {}};
+                       fmt::format("range {} is to become part of range {}, but is not here as far as entry {}",
+                                   right.right.value, left.range().value, right.frozen_at.value),
+                       damaged_store_advice,
+                       {}};
   return false;
 }
 
