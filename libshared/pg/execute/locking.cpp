@@ -108,7 +108,8 @@ Tag Locking::run(const Statement& statement, std::span<const sql::Parameter> par
     std::vector<sql::Parameter> all{parameters.begin(), parameters.end()};
     queries::Slots conditions;
     for (const queries::LockingQuery& query : statement.written.locking) {
-      const auto chosen = define::caught([&] { RowChoice{*this, statement.written, query, all, conditions}.choose(); });
+      const RowChoiceUses uses{state_, connection_, schemas_, planner_};
+      const auto chosen = define::caught([&] { RowChoice{uses, statement.written, query, all, conditions}.choose(); });
       if (!chosen) return std::unexpected(chosen.error());
     }
     const auto made = Statement::of(statement.text, statement.written.with_slots(conditions));

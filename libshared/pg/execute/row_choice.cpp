@@ -5,8 +5,10 @@
 
 #include "pg/define/partition.hpp"
 #include "pg/define/refusals.hpp"
+#include "pg/execute/receiver.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/walk.hpp"
+#include "pg/session/error_reports.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/row/rows.hpp"
 
@@ -61,9 +63,9 @@ const sql::Table& stored_table_of(const sql::Schema& schema, const std::string& 
   return partition ? *schema.find_table(partition->root) : *table;
 }
 
-RowChoice::RowChoice(const LockingUses& uses, const queries::Written& statement, const LockingQuery& query,
+RowChoice::RowChoice(const RowChoiceUses& uses, const queries::Written& statement, const LockingQuery& query,
                      std::vector<sql::Parameter>& parameters, queries::Slots& conditions)
-    : LockingUses{uses},
+    : RowChoiceUses{uses},
       statement_{statement},
       query_{query},
       parameters_{parameters},

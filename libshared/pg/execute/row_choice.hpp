@@ -7,16 +7,23 @@
 #include <span>
 #include <vector>
 
-#include "pg/execute/locking.hpp"
+#include "pg/execute/planner.hpp"
 #include "sql/session/row_search.hpp"
 
 namespace ddb::pg {
 
+struct RowChoiceUses {
+  SessionState& state_;
+  SqlConnection& connection_;
+  SchemaView& schemas_;
+  Planner& planner_;
+};
+
 /// For one run of the statement, in an open transaction. It throws Refusals; calls may suspend the caller.
-class RowChoice : private LockingUses {
+class RowChoice : private RowChoiceUses {
  public:
   /// `parameters` and `conditions`: of the statement, with what the choices for its inner queries have added. All must outlive it.
-  RowChoice(const LockingUses& uses, const queries::Written& statement, const queries::LockingQuery& query,
+  RowChoice(const RowChoiceUses& uses, const queries::Written& statement, const queries::LockingQuery& query,
             std::vector<sql::Parameter>& parameters, queries::Slots& conditions);
 
   /// Locks the rows that the query gets, and adds their keys to the parameters and a condition on them to the conditions. It adds
