@@ -40,8 +40,9 @@ SqlResult<std::vector<sql::Parameter>> parameters_of(const Bind& message, const 
     const Format format = formats.empty() ? Format::text : formats.size() == 1 ? formats[0] : formats[i];
     const bool exact = types[i] == oid::numeric && statement.written.parameters.contains(i + 1);
     auto value = exact ? take_digits(*message.values[i], format)
-                 : format == Format::binary && has_records(types[i]) ? take_records(*message.values[i], types[i], *state.environment.whole_schema())
-                 : take_value(*message.values[i], types[i], format, state.settings.zone());
+                 : format == Format::binary && has_records(types[i])
+                     ? take_records(*message.values[i], types[i], *state.environment.whole_schema())
+                     : take_value(*message.values[i], types[i], format, state.settings.zone());
     if (!value) {
       value.error().error.hint = fmt::format("it is the value of ${}", i + 1);
       return std::unexpected(value.error());
@@ -69,8 +70,8 @@ SqlResult<void> ExtendedQuery::bind(Bind& message) {
   }
   const auto& types = statement.parameter_types;
   if (message.values.size() != types.size()) {
-    return refuse("08P01", fmt::format("bind message supplies {} parameters, but prepared statement \"{}\" requires {}", message.values.size(),
-                                       message.statement, types.size()));
+    return refuse("08P01", fmt::format("bind message supplies {} parameters, but prepared statement \"{}\" requires {}",
+                                       message.values.size(), message.statement, types.size()));
   }
   if (auto runs = planner_.may_run(statement); !runs) return runs;
   const size_t formats = message.result_formats.size(), columns = statement.columns ? statement.columns->size() : 0;
@@ -98,7 +99,8 @@ SqlResult<void> ExtendedQuery::describe(const Describe& message, const Message* 
     const auto* execute_next = next == nullptr ? nullptr : std::get_if<Execute>(next);
     if (execute_next != nullptr && execute_next->portal == message.name && !(*portal)->started) return {};
     (*portal)->describe = false;
-    tell_fields(statement, (*portal)->started ? (*portal)->fields() : fields_of(statement, *statement.columns, (*portal)->formats, {}));
+    tell_fields(statement,
+                (*portal)->started ? (*portal)->fields() : fields_of(statement, *statement.columns, (*portal)->formats, {}));
     return {};
   }
   const auto prepared = prepared_.find(message.name);
