@@ -20,6 +20,8 @@ DROP_UNUSED := -ffunction-sections -Wl,--gc-sections
 ALL_CXXFLAGS := -std=c++23 -Ilibshared -DSQLITE_ENABLE_PREUPDATE_HOOK -MMD -MP -pthread $(SHAREABLE) $(PORTABLE) $(DROP_UNUSED) $(WARNINGS) $(WERROR) $(CXXFLAGS)
 # Abseil's assertions take half of a B-tree's time. Ours (DDB_ASSERT) stay in every build.
 ALL_CXXFLAGS += $(if $(filter -O2,$(CXXFLAGS)),-DNDEBUG)
+# The checks of libstdc++ add 6 to 9 percent to the instructions of a scan, so only builds with sanitizers have them.
+ALL_CXXFLAGS += $(if $(findstring -fsanitize,$(CXXFLAGS)),-D_GLIBCXX_ASSERTIONS)
 # On x86, g++ clears a struct with `rep stos`, which takes longer to start than a few stores take.
 ALL_CXXFLAGS += $(if $(findstring clang,$(CXX)),,$(if $(filter x86_64-%,$(shell $(CXX) -dumpmachine)),-mstringop-strategy=libcall))
 # With huge pages, the compiler has fewer page faults. Without the second setting, ccache ignores what has a precompiled header.
@@ -320,7 +322,7 @@ FUZZ_COUNT ?= 1000000
 san:
 	$(Q)$(MAKE) --keep-going $(SAN) run-checkers run-programs
 
-# With ThreadSanitizer: what has threads. Not the state: it damages its own pages in tests, and has its signals tell it.
+# With ThreadSanitizer: what has threads. Not the state, whose tests damage its pages.
 TSAN := BUILD=build-tsan ALLOCATOR= CXXFLAGS="-O1 -g1 -fsanitize=thread -Wno-error=tsan -DBOOST_ASIO_DISABLE_FENCED_BLOCK"
 tsan:
 	$(Q)$(MAKE) --keep-going $(TSAN) run-threads
