@@ -48,10 +48,10 @@ inline std::error_code make_private_directory(const std::filesystem::path& path)
 inline std::optional<std::string> open_directory_warning(const std::string& directory) {
   std::error_code error;
   auto path = std::filesystem::canonical(directory, error);
-  for (struct stat status{}; !error && ::stat(path.c_str(), &status) == 0 && (status.st_mode & S_IXOTH) != 0;
-       path = path.parent_path())
-    if (!path.has_relative_path()) return directory + " is open to all users of this machine: run chmod o= " + directory;
-  return std::nullopt;
+  if (error) return std::nullopt;
+  for (struct stat status{}; path.has_relative_path(); path = path.parent_path())
+    if (::stat(path.c_str(), &status) != 0 || (status.st_mode & S_IXOTH) == 0) return std::nullopt;
+  return directory + " is open to all users of this machine: run chmod o= " + directory;
 }
 
 }  // namespace ddb::wal

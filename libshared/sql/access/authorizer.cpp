@@ -538,7 +538,7 @@ struct Authorizer::Impl final : Examiner {
     if (partition == nullptr) return rights_of_view(view.id);
     const Table* const root = schema->find_table(partition->root);
     if (user.everything() || root == nullptr) return user;
-    const auto owner = rights_of_view(view.id);
+    auto owner = rights_of_view(view.id);
     if (secured_partition(*schema, &view)) return owner;
     // The root's policies give way only to the partition's own, and REPLACE may delete rows of other partitions.
     const Head change = explained_head(s);

@@ -109,18 +109,18 @@ SqlResult<void> RowSearch::speculate(std::string_view sql, std::span<const Param
 
   auto own = txn->read_through(*std::move(aside));
   const auto result = delivery.finish(executor_.run({sql, parameters}, delivery, {}));
-  if (txn) aside = txn->read_through(std::move(own));
-  else dispatcher_.block().close();
+  const auto used = txn ? txn->read_through(std::move(own)) : nullptr;
+  if (!txn) dispatcher_.block().close();
   if (!result) return std::unexpected(result.error());
   if (!txn) return refuse("the transaction has ended", Code::conflict);
 
-  if (executor_.stack().nested_writes() != nested_writes_ || (*aside)->lock_mark().locked > 0) {
+  if (executor_.stack().nested_writes() != nested_writes_ || used->lock_mark().locked > 0) {
     txn->reader().forget_locks();
     return refuse_nested("a function that changes or locks rows cannot take part in this search for rows to lock",
                          "lock the rows first, and call it in another statement");
   }
-  read_ts_ = (*aside)->read_ts();
-  reads_ = (*aside)->read_set();
+  read_ts_ = used->read_ts();
+  reads_ = used->read_set();
   is_entry_whole_ = shown.is_whole();
   entry_ = {std::string{sql}, *result, {parameters.begin(), parameters.end()}, {}, std::move(shown.bytes())};
   return {};

@@ -135,6 +135,7 @@ void compare_with_new_clients(const SchemaHistory& history, Dialect dialect, boo
 
 }  // namespace
 
+// NOLINTBEGIN(bugprone-suspicious-missing-comma): long statements take several lines
 TEST_CASE("open sessions follow changes of the schema in SQLite's dialect") {
   constexpr std::string_view definitions[]{
       "CREATE TABLE loan (id INTEGER PRIMARY KEY, shelf TEXT, due INT, late INT, title TEXT)",
@@ -219,3 +220,4 @@ TEST_CASE("open sessions follow changes of the schema in PostgreSQL's dialect") 
   const SchemaHistory history{definitions, "CREATE TEMP VIEW own AS SELECT id, n FROM rate", probes, changes};
   for (const bool by_themselves : {false, true}) compare_with_new_clients(history, Dialect::postgresql, by_themselves);
 }
+// NOLINTEND(bugprone-suspicious-missing-comma)
