@@ -45,15 +45,25 @@ for sample in "$top"/t/stored/*.tar.zst; do
 	[ ! -e "$name/cursor" ] || test_expect_success "$name: a feed goes on from its cursor" '
 		ddb-changes --cursor "$name/cursor" --once >now && grep -vw resolved now | test_cmp "$name/changes.out" -
 	'
-	[ ! -e "$name/key" ] || test_expect_success "$name: its encrypted chain goes on without a branch" '
-		ddb-backup incr --rate 0 --encrypt-to "$name/key.pub" "$name/encrypted" 2>err && test_cmp /dev/null err
-	'
+	# Later releases note the addresses of the oracles, so on our ports the cluster counts as a copy.
+	timeline=''
+	if [ "$name" = 9988946f ]; then
+		test_expect_success "$name: its encrypted chain goes on without a branch" '
+			ddb-backup incr --rate 0 --encrypt-to "$name/key.pub" "$name/encrypted" 2>err && test_cmp /dev/null err
+		'
+	elif [ -e "$name/key" ]; then
+		timeline=first
+		test_expect_success "$name: its encrypted chain is recognized, and left as it is" '
+			ddb-backup incr --rate 0 --encrypt-to "$name/key.pub" "$name/encrypted" 2>err && grep "backups of this cluster at other addresses" err
+		'
+	fi
 	test_expect_success "$name: the cluster takes writes" 'cluster_up -a && takes_writes'
 	[ ! -e "$name/backup" ] || test_expect_success "$name: a backup and its increment are restored" '
 		ddb-backup restore "$name/backup" --data "$name/restored" && serve "$name/restored" && answers_as_then "$name" && takes_writes
 	'
 	[ ! -e "$name/key" ] || test_expect_success "$name: so is the encrypted one" '
-		ddb-backup restore "$name/encrypted" --key "$name/key" --data "$name/decrypted" && serve "$name/decrypted" && answers_as_then "$name"
+		ddb-backup restore "$name/encrypted" --key "$name/key" ${timeline:+--timeline=$timeline} --data "$name/decrypted" &&
+		serve "$name/decrypted" && answers_as_then "$name"
 	'
 done
 
