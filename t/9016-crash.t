@@ -50,12 +50,17 @@ metric() {
 
 test_set_up 'a table with a range on each node, and nodes that die of pushdown' '
 	cluster_up -m 1 && ddb-route -c "CREATE TABLE sale (id INTEGER PRIMARY KEY, shop INT, price INT);
-		INSERT INTO sale SELECT value, value % 7, value FROM generate_series(1, 3000)" &&
+		INSERT INTO sale SELECT value, value % 7, value FROM generate_series(1, 3000);
+		CREATE TABLE stock (id INTEGER PRIMARY KEY, n INT); INSERT INTO stock VALUES (1, 7)" &&
 	ddb-split even sale 3 && ! problems | grep crash && cluster_down && restart_fragile
 '
 
 test_expect_success 'PD1, PD4: a selection kills one node' '
 	survives "PRAGMA batches = off; SELECT sum(price) FROM sale WHERE shop = 3" 643929 selection
+'
+
+test_expect_success 'PD1: the next table of the statement kills no other one' '
+	survives "PRAGMA batches = off; SELECT (SELECT sum(n) FROM stock WHERE n > 0) + (SELECT sum(price) FROM sale WHERE shop = 3)" 643936 selection
 '
 
 test_expect_success 'PD2: a program kills one node, and so does a read of the past' '
@@ -65,8 +70,8 @@ test_expect_success 'PD2: a program kills one node, and so does a read of the pa
 
 test_expect_success 'the log has a stack, and status shows the crashes and the suspensions' '
 	test "$(cat "$cluster"/node-?/log | grep -c "event=crash_frame number=[0-9]* at=ddb-node+0x")" -gt 9 &&
-	problems | grep "^WARNING	crash	3 crashes within an hour; .* ago, node . crashed with SIGSEGV, .*read.* with a program to range" &&
-	ddb-status events --tsv >events && test "$(grep -c "crashed with SIGSEGV" events)" = 3 && ! grep "after a kill" events &&
+	problems | grep "^WARNING	crash	4 crashes within an hour; .* ago, node . crashed with SIGSEGV, .*read.* with a program to range" &&
+	ddb-status events --tsv >events && test "$(grep -c "crashed with SIGSEGV" events)" = 4 && ! grep "after a kill" events &&
 	grep "pushdown_suspended" events
 '
 

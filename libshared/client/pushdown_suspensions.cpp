@@ -49,9 +49,8 @@ bool PushdownSuspensions::look_up(const Scope& scope, Timestamp read_ts, Instant
 
 bool PushdownSuspensions::has_suspended_scans(uint64_t cluster, Instant now) {
   const std::lock_guard lock{mutex_};
-  return std::ranges::any_of(suspensions_, [&](const auto& one) {
-    return one.first.cluster == cluster && !one.first.is_of_keys && now < one.second.end;
-  });
+  const auto entry = suspensions_.find({.cluster = cluster});
+  return entry != suspensions_.end() && now < entry->second.end;
 }
 
 }  // namespace ddb::client

@@ -1,7 +1,7 @@
-// The tables that this process reads without pushdown, because a node was lost under such a read.
+// The clusters that this process reads without pushdown, because a node was lost under such a read.
 //
 //   PD1. A node is lost when its connection breaks or hangs before it has answered. Nobody can tell a crash from a kill then, so every
-//        such loss suspends pushdown for the table. Otherwise the repeated request, its statement's next page, or the same statement
+//        such loss suspends pushdown, for all tables. Otherwise the repeated request, its statement's next page or table, or the same statement
 //        of another session would kill the next node. A node that answers other requests is only slow, and plain reads would add to its load.
 //   PD2. A suspended read is sent as a plain read, and the router applies its selection (plain_read.hpp). A program declines, so its
 //        statement runs by rows. No fragments go to other gateways meanwhile, which know nothing of the loss.
@@ -31,8 +31,7 @@ class PushdownSuspensions {
 
   struct Scope {
     uint64_t cluster = 0;
-    uint64_t table = 0;
-    bool is_of_keys = false;  // the cells of single keys: most kills meet such a read, which must not slow the table's scans
+    bool is_of_keys = false;  // the cells of single keys: most kills meet such a read, which must not slow scans
 
     auto operator<=>(const Scope&) const = default;
   };
@@ -43,7 +42,7 @@ class PushdownSuspensions {
   std::optional<Duration> suspend(const Scope& scope, Timestamp read_ts, Instant now);
   /// Whether a read must be plain. Zero for `read_ts`: its transaction is known to be short.
   bool withholds(const Scope& scope, Timestamp read_ts, Instant now) { return !is_empty_ && look_up(scope, read_ts, now); }
-  /// Whether pushdown is suspended for the scans of any table.
+  /// Whether pushdown is suspended for scans.
   bool has_suspended_scans(uint64_t cluster, Instant now);
 
   /// The number of suspensions, and of reads that were made plain, since the start.

@@ -285,7 +285,7 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
   }
 
   PushdownSuspensions::Scope scope_of(const Request& request) const {
-    return {identity.cluster, table_of_key(request.key), !std::get<proto::ReadRequest>(*request.body).keys.empty()};
+    return {identity.cluster, !std::get<proto::ReadRequest>(*request.body).keys.empty()};
   }
 
   void push_down(const Target& target, const txn::RangeMap::Route& route, const proto::ReadRequest& read, Request&& request) {
@@ -295,7 +295,7 @@ struct Router::Impl : std::enable_shared_from_this<Impl> {
     if (suspensions.withholds(scope, lasting_read_ts(read), now)) return transmit(target, route, std::move(request), Pushed::withheld);
     if (scope.is_of_keys || read.select.empty()) return transmit(target, route, std::move(request), Pushed::sent);
     const NodeId node = std::ranges::find(route.descriptor.replicas, target.replica, &proto::ReplicaInfo::id)->node;
-    const Turn turn = trials.turn_of(read, scope.table, node, now);
+    const Turn turn = trials.turn_of(read, table_of_key(request.key), node, now);
     if (turn == Turn::later) return trials.wait(read, [this, request = std::move(request)]() mutable { dispatch(std::move(request), true); });
     transmit(target, route, std::move(request), turn == Turn::trial ? Pushed::on_trial : Pushed::sent);
   }

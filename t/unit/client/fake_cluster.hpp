@@ -17,10 +17,10 @@ using FakeOracle = FakeServer<proto::OracleRequest, proto::OracleReply>;
 using FakeNode = FakeServer<proto::RangeRequest, proto::RangeReply>;
 
 struct FakeCluster {
-  explicit FakeCluster(net::Loop& the_loop, size_t node_count = 3) : loop{the_loop}, oracle{loop} {
+  explicit FakeCluster(net::Loop& the_loop, size_t node_count = 3, uint64_t id = 42) : loop{the_loop}, oracle{loop, id} {
     oracle.answer = [this](const FakeOracle::Call& call) { return ask_oracle(call); };
     for (size_t i = 0; i < node_count; ++i) {
-      auto& node = nodes.emplace_back(std::make_unique<FakeNode>(loop));
+      auto& node = nodes.emplace_back(std::make_unique<FakeNode>(loop, id));
       node->answer = [this, i](const FakeNode::Call& call) { return ask_node(i, call); };
       proto::NodeInfo info;
       info.node = NodeId{i + 1};

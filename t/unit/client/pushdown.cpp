@@ -35,18 +35,19 @@ codec::Selection remainder_is(int64_t remainder) {
   return selection;
 }
 
-/// 3000 rows in a range on each node. Each fixture has its own table, because suspensions are the process's.
+/// 3000 rows in a range on each node. Each fixture is another cluster, because suspensions are the process's.
 struct PushdownFixture {
-  static inline uint64_t last_table = 7000;
-  const uint64_t table = ++last_table;
+  static inline uint64_t last_cluster = 7000;
+  static constexpr uint64_t table = 7;
   const env::KeySpan all{pushed_key(table, 0), pushed_key(table, 3000)};
   std::vector<std::string> warnings;
   net::Loop loop;
-  FakeCluster fake{loop};
+  FakeCluster fake{loop, 3, ++last_cluster};
   ClusterClient cluster{loop,
-                        {.oracles = {fake.oracle.address()}, .attempt_timeout = 10s, .warning = [this](const std::string& line) {
-                           warnings.push_back(line);
-                         }}};
+                        {.oracles = {fake.oracle.address()},
+                         .attempt_timeout = 10s,
+                         .warning = [this](const std::string& line) { warnings.push_back(line); },
+                         .is_server = true}};
   LoopScheduler scheduler{loop};
   KvClient kv{cluster, scheduler};
   std::set<size_t> killed;
@@ -135,8 +136,8 @@ TEST_CASE_FIXTURE(PushdownFixture, "PD1: a lost read of single keys is repeated 
   REQUIRE(values);
   CHECK(values->front() == pushed_row(5));
   CHECK(killed.size() == 1);
-  CHECK_FALSE(PushdownSuspensions::of_process().withholds({42, table, false}, {}, net::Loop::now()));
-  CHECK(PushdownSuspensions::of_process().withholds({42, table, true}, {}, net::Loop::now()));
+  CHECK_FALSE(PushdownSuspensions::of_process().withholds({last_cluster, false}, {}, net::Loop::now()));
+  CHECK(PushdownSuspensions::of_process().withholds({last_cluster, true}, {}, net::Loop::now()));
 }
 
 TEST_CASE_FIXTURE(PushdownFixture, "PD1: a node that is lost under a plain read suspends nothing") {
@@ -182,13 +183,13 @@ TEST_CASE("a scan for changes has no pushdown to withhold") {
 
 TEST_CASE("PD3: a suspension ends, but not for its transactions, and lasts longer after a relapse") {
   PushdownSuspensions suspensions;
-  const PushdownSuspensions::Scope scope{1, 5};
+  const PushdownSuspensions::Scope scope{.cluster = 1};
   Instant now{1h};
   CHECK(suspensions.suspend(scope, Timestamp{10}, now) == 30s);
   CHECK_FALSE(suspensions.suspend(scope, Timestamp{11}, now + 1s));
   CHECK(suspensions.withholds(scope, Timestamp{20}, now + 29s));
-  CHECK_FALSE(suspensions.withholds({1, 6}, Timestamp{20}, now));
-  CHECK_FALSE(suspensions.withholds({2, 5}, Timestamp{20}, now));
+  CHECK_FALSE(suspensions.withholds({.cluster = 1, .is_of_keys = true}, Timestamp{20}, now));
+  CHECK_FALSE(suspensions.withholds({.cluster = 2}, Timestamp{20}, now));
   CHECK(suspensions.has_suspended_scans(1, now));
   now += 30s;
   CHECK_FALSE(suspensions.has_suspended_scans(1, now));
