@@ -8,7 +8,6 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/constraints.hpp"
-#include "pg/define/key_orders.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/sequence.hpp"
@@ -18,12 +17,9 @@
 #include "pg/parse/scan.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
-#include "pg/type/types.hpp"
 #include "sql/change/add_primary_key.hpp"
-#include "sql/change/rebuild_table.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/row/sqlite_values.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema/twin_names.hpp"
@@ -83,28 +79,10 @@ std::optional<sql::KeySequence> kept_sequence(const AlterCommand::Action& action
   return kept;
 }
 
-/// Statements that write the table anew with the key; none: SQL has to do it, which also words what is wrong.
-std::vector<std::string> rebuilt_with_key(const sql::Schema& schema, const sql::Table& table, const sql::AddPrimaryKey& key) {
-  sql::Schema keyed = schema;
+/// False: the plain statement has to run, which words what is wrong.
+bool can_have_key(const sql::Schema& schema, const sql::AddPrimaryKey& key) {
   uint64_t next_id = schema.next_id;
-  const auto clustered = sql::clustered_by(key, schema, next_id);
-  if (!clustered) return {};
-  keyed.tables.edit(table.id).sql = clustered->sql;
-  const sql::Column& column = clustered->columns.front();
-  const bool is_citext = checked_type(column.type) == oid::citext && column.collation == sql::Collation::nocase;
-  const std::string collations = (sql::is_decimal_column(column) ? " COLLATE decimal"
-                                  : is_citext                    ? " COLLATE NOCASE"
-                                                                 : "") +
-                                 sql::collate_clause(define::key_order(schema, column));
-  const auto rebuild =
-      sql::rebuild_for(fmt::format("ALTER TABLE {0} ALTER {1} TYPE {2}{3} USING {1}", sql::quote_name(table.name),
-                                   sql::quote_name(column.name), column.type, collations),
-                       keyed);
-  if (!rebuild || !*rebuild) return {};
-  std::vector<std::string> out = (*rebuild)->before;
-  out.push_back((*rebuild)->copy);
-  out.insert(out.end(), (*rebuild)->after.begin(), (*rebuild)->after.end());
-  return out;
+  return sql::clustered_by(key, schema, next_id).has_value();
 }
 
 }  // namespace
@@ -257,7 +235,7 @@ void AlterDefiner::may_alter(const AlterCommand& command) {
 /// it gets its key at once, for the ON CONFLICT and the foreign keys that follow.
 bool AlterDefiner::add_key(const std::string& sql, bool alone) {
   const auto key = sql::parse_add_primary_key(sql);
-  auto schema = schema_with(key ? key->table : "");
+  const auto schema = schema_with(key ? key->table : "");
   const sql::Table* table = key ? schema->find_table(key->table) : nullptr;
   if (table == nullptr) return false;
   std::vector<std::string> statements;
@@ -266,15 +244,11 @@ bool AlterDefiner::add_key(const std::string& sql, bool alone) {
       statements.push_back("ALTER TABLE " + sql::quote_name(table->name) + " ALTER COLUMN " + sql::quote_name(name) +
                            " SET NOT NULL");
   const auto refers = [&](const sql::ForeignKey& one) { return one.parent == table; };
-  std::vector<std::string> rest;
   const bool is_new = table->id < temporary_ids && !state().surroundings.schema()->tables.contains(table->id);
-  if (is_new && !sql::has_check_exceptions(*table) && std::ranges::none_of(sql::foreign_keys(*schema), refers)) {
-    execute(std::exchange(statements, {}));
-    schema = this->schema();
-    rest = rebuilt_with_key(*schema, *schema->find_table(key->table), *key);
-  }
-  if (rest.empty()) rest = {sql};
-  statements.insert(statements.end(), rest.begin(), rest.end());
+  const bool rebuilds = is_new && !sql::has_check_exceptions(*table) &&
+                        std::ranges::none_of(sql::foreign_keys(*schema), refers) && can_have_key(*schema, *key);
+  statements.push_back(rebuilds ? fmt::format("ALTER TABLE {} REBUILD ADD {}", sql::quote_name(table->name), key->constraint)
+                                : sql);
   run_together(statements, alone);
   return true;
 }

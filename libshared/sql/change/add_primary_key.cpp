@@ -20,7 +20,9 @@ std::optional<Token> integer_type(const ParsedStatement& create, std::string_vie
   return type < definition.last && create.is(type, "INTEGER") ? std::optional{create.tokens[type]} : std::nullopt;
 }
 
-std::string with_key(const Table& table, const AddPrimaryKey& key) {
+}  // namespace
+
+std::string text_with_key(const Table& table, const AddPrimaryKey& key) {
   const ParsedStatement create = parse_statement(table.sql);
   Edits edits{table.sql};
   const auto integer = key.columns.size() == 1 ? integer_type(create, key.columns.front()) : std::nullopt;
@@ -28,8 +30,6 @@ std::string with_key(const Table& table, const AddPrimaryKey& key) {
   edits.insert(create.tokens[element_list(create).last].offset, ", " + key.constraint);
   return edits.apply();
 }
-
-}  // namespace
 
 std::optional<AddPrimaryKey> parse_add_primary_key(std::string_view ddl) {
   const ParsedStatement s = parse_statement(ddl);
@@ -50,11 +50,14 @@ std::optional<AddPrimaryKey> parse_add_primary_key(std::string_view ddl) {
 Result<Table> clustered_by(const AddPrimaryKey& key, const Schema& schema, uint64_t& next_id) {
   const Table* table = schema.find_table(key.table);
   if (table == nullptr) return std::unexpected(no_such_table(key.table));
-  if (!table->primary_key.empty()) return fail(SqlState::invalid_table_definition, "table \"" + table->name + "\" has more than one primary key");
-  const bool building = std::ranges::any_of(table->indexes, [](const Index& index) { return index.state != IndexState::public_; });
-  if (building) return fail(Code::try_again, "an index of table " + table->name + " is being built", "try again when it is there");
+  if (!table->primary_key.empty())
+    return fail(SqlState::invalid_table_definition, "table \"" + table->name + "\" has more than one primary key");
+  const bool building =
+      std::ranges::any_of(table->indexes, [](const Index& index) { return index.state != IndexState::public_; });
+  if (building)
+    return fail(Code::try_again, "an index of table " + table->name + " is being built", "try again when it is there");
   Schema wanted = schema;
-  wanted.tables.edit(table->id).sql = with_key(*table, key);
+  wanted.tables.edit(table->id).sql = text_with_key(*table, key);
   const auto shadow = ShadowCatalog::open(wanted);
   if (!shadow) return std::unexpected(shadow.error());
   auto read = read_schema((*shadow)->connection(), schema);

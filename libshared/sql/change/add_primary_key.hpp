@@ -20,6 +20,9 @@ struct AddPrimaryKey {
 /// nullopt: it is another statement.
 std::optional<AddPrimaryKey> parse_add_primary_key(std::string_view ddl);
 
+/// The CREATE TABLE of clustered_by(), unchecked.
+std::string text_with_key(const Table& table, const AddPrimaryKey& key);
+
 /// The descriptor of a table that has no primary key yet as it is to be once its rows are clustered by one, its rows and
 /// indexes under ids that nobody has used, drawn from `next_id`. Columns keep their ids, rows their rowids: an INTEGER
 /// column becomes an INT, or its values would be the rowids.

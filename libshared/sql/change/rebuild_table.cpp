@@ -183,6 +183,13 @@ Result<std::optional<RebuildChange>> change_of(const ParsedStatement& s, const P
   return out;
 }
 
+/// The key of ALTER TABLE name REBUILD ADD [CONSTRAINT name] PRIMARY KEY (columns); nullopt: it is another statement.
+std::optional<AddPrimaryKey> key_of_rebuild(const ParsedStatement& s) {
+  const size_t verb = s.head.name.last;
+  if (!s.is(verb, "REBUILD") || !s.is(verb + 1, "ADD")) return std::nullopt;
+  return parse_add_primary_key("ALTER TABLE t " + std::string{s.cut({verb + 1, s.tokens.size()})});
+}
+
 /// The table's text after a change that keeps its values; empty: the statement is none.
 Result<std::string> text_after(const ParsedStatement& alter, const Table& table, const Schema& schema) {
   if (parse_add_primary_key(alter.text)) {
@@ -229,8 +236,10 @@ Result<std::optional<TableRebuild>> rebuild_for(std::string_view ddl, const Sche
   if (!s.is(0, "ALTER") || !s.is(1, "TABLE") || !s.is_name(name)) return std::nullopt;
   const Table* const table = schema.find_table(s.name(name));
   if (table == nullptr) return std::nullopt;  // SQLite says so
-  const ParsedStatement create = parse_statement(table->sql);
-  auto change = change_of(s, create, *table);
+  const auto key = table->primary_key.empty() ? key_of_rebuild(s) : std::nullopt;
+  const std::string keyed = key ? text_with_key(*table, *key) : "";
+  const ParsedStatement create = parse_statement(key ? keyed : table->sql);
+  auto change = key ? std::optional{RebuildChange{.edits = Edits{create.text}}} : change_of(s, create, *table);
   if (!change) return std::unexpected(change.error());
   if (!*change) return std::nullopt;
   if (auto can = can_declare(*table); !can) return std::unexpected(can.error());

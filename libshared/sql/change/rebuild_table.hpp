@@ -25,7 +25,7 @@ struct TableRebuild {
 
 /// For ALTER TABLE ... REBUILD (SV5), TYPE ... USING, SET and DROP EXPRESSION, of one column or several, DROP CONSTRAINT of a UNIQUE or PRIMARY KEY, and ADD COLUMN of a key, of a generated column
 /// that is STORED, or with a DEFAULT that is no constant. nullopt: another statement, or it leaves rows as they are. Errors: failed, there
-/// is no such table or column.
+/// is no such table or column. REBUILD ADD PRIMARY KEY adds a key within the transaction, and not after its commit.
 Result<std::optional<TableRebuild>> rebuild_for(std::string_view ddl, const Schema& schema);
 
 /// What an ALTER TABLE makes of a temporary table.
