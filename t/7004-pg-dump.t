@@ -130,6 +130,15 @@ test_expect_success 'under ddb.strict, an ordinary owner dumps and loads all of 
 	round_trip boss copy heir && grep "^ALTER TABLE public.item OWNER TO owner" second.sql
 '
 
+test_expect_success 'a load by a superuser leaves all to its owner, also in one transaction' '
+	sql --username=boss -c "CREATE DATABASE lent OWNER owner" -c "CREATE DATABASE lent_copy OWNER owner" &&
+	sql --username=owner --dbname=lent -c "CREATE TABLE lot (id int GENERATED ALWAYS AS IDENTITY, code text PRIMARY KEY);
+		GRANT SELECT ON lot TO PUBLIC; CREATE VIEW ids AS SELECT id FROM lot; CREATE MATERIALIZED VIEW lots AS TABLE lot" &&
+	pg_dump --username=owner --dbname=lent >first.sql && grep "AS IDENTITY" first.sql &&
+	sql --username=boss --dbname=lent_copy --single-transaction --file=first.sql >out &&
+	pg_dump --username=owner --dbname=lent_copy >second.sql && same first.sql >a && same second.sql >b && test_cmp a b
+'
+
 test_expect_success 'a sequence is read by its schema, whatever the path has' '
 	test "$(answer "CREATE SEQUENCE twin START 3; CREATE SEQUENCE shop.twin START 7; SET search_path = shop; SELECT last_value FROM public.twin")" = 3
 '

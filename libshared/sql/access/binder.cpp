@@ -430,6 +430,15 @@ DefaultsOn defaults_on(ObjectKind kind) {
   return has_no_rights ? DefaultsOn::unrecorded : DefaultsOn::tables;
 }
 
+/// Adds the owner and the default privileges of a new object, or of the sequence of its key.
+void add_first_rights(Owner owner, uint32_t column, const std::vector<DefaultGrant>& defaults, AccessChange& out) {
+  for (const DefaultGrant& one : defaults) {
+    if (one.rights != 0) out.edits.emplace_back(Give{{owner.object, column, one.role, one.rights, one.grantable}});
+    owner.revoked |= one.revoked;
+  }
+  if (owner.role != everybody && column == all_columns) out.edits.emplace_back(owner);
+}
+
 }  // namespace
 
 Result<AccessChange> bind_access(const AccessRequest& parsed, const AccessContext& context) try {
@@ -457,12 +466,8 @@ AccessChange bind_new_objects(const Schema& before, const Schema& after, const A
   AccessChange out;
   if (maker == everybody && grants.defaults.empty()) return out;
   const auto add = [&](const auto& object, ObjectKind kind, uint32_t column) {
-    Owner owner{object.id, maker};
-    for (const DefaultGrant& one : defaults_for_new(grants, maker, defaults_on(kind), scope_of(after, object.name))) {
-      if (one.rights != 0) out.edits.emplace_back(Give{{object.id, column, one.role, one.rights, one.grantable}});
-      owner.revoked |= one.revoked;
-    }
-    if (maker != everybody && column == all_columns) out.edits.emplace_back(owner);
+    add_first_rights({object.id, maker}, column, defaults_for_new(grants, maker, defaults_on(kind), scope_of(after, object.name)),
+                     out);
   };
   for (const auto& [id, table] : after.tables) {
     if (before.tables.contains(id)) continue;
@@ -471,6 +476,26 @@ AccessChange bind_new_objects(const Schema& before, const Schema& after, const A
   }
   for (const auto& [id, object] : after.objects())
     if (!before.objects().contains(id)) add(object, object.kind(), all_columns);
+  return out;
+}
+
+AccessChange bind_new_sequences(const Table& was, const Schema& after, const Access& grants, uint64_t maker,
+                                const std::function<bool(uint64_t)>& is_new) {
+  AccessChange out;
+  const Table* const table = after.find_table(was.name);
+  const uint64_t owner = table != nullptr ? grants.owner_of(table->id) : maker;
+  if (owner == maker) return out;
+  for (const Column& column : table->columns) {
+    const Column* const former = was.find_column(column.name);
+    if (former != nullptr && (identity_of(column) == Identity::none || identity_of(*former) != Identity::none)) continue;
+    const auto found = find_sequence(after, drawn_by(column));
+    if (!found || found->of_key() || !found->sequence.owned) continue;
+    const uint64_t id = found->table->id;
+    if (!is_new(id) || grants.owner_of(id) != maker) continue;
+    out.edits.emplace_back(Successor{.of = id, .id = id});  // discards all rights on it, with the maker's default privileges
+    add_first_rights({id, owner}, all_columns,
+                     defaults_for_new(grants, owner, DefaultsOn::sequences, scope_of(after, found->table->name)), out);
+  }
   return out;
 }
 

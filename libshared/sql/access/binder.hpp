@@ -29,4 +29,9 @@ Result<uint64_t> bind_role(const request::SetRole& wanted, const Access& roles, 
 /// Gives `maker` the objects that only `after` has, with their default privileges.
 AccessChange bind_new_objects(const Schema& before, const Schema& after, const Access& grants, uint64_t maker);
 
+/// Gives a table's owner the sequences of the identities and serial columns that the table has got since it `was` so, as if that
+/// role had created them. `is_new`: whether the transaction has created this object; no other may change hands.
+AccessChange bind_new_sequences(const Table& was, const Schema& after, const Access& grants, uint64_t maker,
+                                const std::function<bool(uint64_t)>& is_new);
+
 }  // namespace ddb::sql

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <sqlite3.h>
 
+#include "sql/access/binder.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/change/add_primary_key.hpp"
@@ -48,11 +49,24 @@ Executed DefinitionRunner::run(const ParsedStatement& s, std::span<const Paramet
   const auto may = check_privileges(s);
   Executed defined = answer_of(s, may);
   const auto carry_on = [&] {
-    privileges_.while_defining(object_changed_by(s, *txn_.present_schema()), [&] { defined = define(s, parameters); });
+    const auto before = txn_.present_schema();
+    privileges_.while_defining(object_changed_by(s, *before), [&] { defined = define(s, parameters); });
+    if (const Table* const altered = defined ? target_of("ALTER TABLE", s, *before) : nullptr)
+      if (const auto given = give_new_sequences(*altered); !given) defined = refuse(given.error());
   };
   if (may) s.head.kind == StatementKind::alter ? privileges_.without_force(carry_on) : carry_on();
   access_.audit(s.head.tag, s, defined);
   return defined;
+}
+
+/// A column's sequence belongs to the owner of the table, whoever has added it.
+Result<void> DefinitionRunner::give_new_sequences(const Table& was) {
+  if (txn_.draft() == nullptr) return {};
+  const auto grants = privileges_.draft().of(catalog_);
+  if (!grants) return std::unexpected(grants.error());
+  AccessChange change = bind_new_sequences(was, *txn_.present_schema(), **grants, privileges_.role(),
+                                           [&](uint64_t id) { return txn_.has_created(id); });
+  return change.edits.empty() ? Result<void>{} : privileges_.add(borrowed(catalog_), std::move(change));
 }
 
 SqlResult<void> DefinitionRunner::check_privileges(const ParsedStatement& s) {

@@ -37,6 +37,7 @@ class DefinitionRunner : private SessionContext {
 
  private:
   SqlResult<std::unique_ptr<env::KvTxn>> lock(const ParsedStatement& s);
+  Result<void> give_new_sequences(const Table& was);
   Executed define_temporary(const ParsedStatement& s, std::span<const Parameter> parameters);
   SqlResult<void> check_form(const ParsedStatement& s) const;
   Executed apply_plain(const ParsedStatement& s);
