@@ -168,6 +168,7 @@ test_expect_success 'SE22: what is restored without its owner does not act, nor 
 	pg -c "CREATE ROLE tenant LOGIN" -c "CREATE DATABASE rented OWNER tenant" && psql -Xq -v ON_ERROR_STOP=1 -U tenant "${DDB_PG%/*}/rented" -f tenant.sql &&
 	ddb-backup full --rate 0 with-tenant && pg -c "DROP DATABASE rented" -c "DROP ROLE tenant" &&
 	ddb-backup restore with-tenant --database rented 2>err && grep "no owner to act as for .*function who()" err &&
+	test "$(grep -o "[a-z ]* kept[^,:]*" err | sed "s/.* for//")" = " materialized view kept" &&
 	pg -c "CREATE ROLE tenant LOGIN" && ownerless rented && pg -c "CREATE DATABASE sublet TEMPLATE rented" && ownerless sublet &&
 	psql -Xq "${DDB_PG%/*}/rented" -c "ALTER FUNCTION who OWNER TO tenant" && is tenant psql -XAt -U app "${DDB_PG%/*}/rented" -c "SELECT who()" &&
 	psql -Xq "${DDB_PG%/*}/rented" -c "DROP TABLE fired" && pg -c "ALTER ROLE tenant RENAME TO former" &&

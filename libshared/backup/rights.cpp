@@ -40,7 +40,9 @@ void RoleMap::copy_rights(const sql::Access& from, const sql::Schema& schema, sq
     const bool is_orphan = !role && (was == nullptr || !was->superuser) && sql::acts_as_owner(schema, owner.object);
     if (role) to.owners.push_back({owner.object, *role, owner.revoked});
     else if (is_orphan || was == nullptr) to.owners.push_back({owner.object, owner.role | sql::missing_owner});
-    if (is_orphan) orphans_.push_back(sql::describe_object(schema, owner.object));
+    if (!is_orphan) continue;
+    std::string name = sql::describe_object(schema, owner.object);  // the same for a materialized view and its query
+    if (std::ranges::count(orphans_, name) == 0) orphans_.push_back(std::move(name));
   }
   for (const sql::Grant& grant : from.grants) {
     const auto role = present_id(grant.role);

@@ -87,7 +87,10 @@ Result<uint64_t> draw_role_id(env::Meta& cluster, const Access& roles) {
 RoleDependents dependents_of(const Role& role, const Schema& schema, const Access& grants, bool counts_privileges) {
   RoleDependents out;
   const auto add = [&](const char* relation, uint64_t id) {
-    if (const std::string object = describe_object(schema, id); !object.empty()) out.objects.push_back(relation + object);
+    const std::string object = describe_object(schema, id);
+    if (object.empty() || (!out.objects.empty() && out.objects.back() == relation + object))
+      return;  // a materialized view is two
+    out.objects.push_back(relation + object);
   };
   const auto is_on_dropped_column = [&](const Grant& grant) {
     return grant.column != all_columns && grant.column != key_sequence_column && schema.tables.contains(grant.object) &&

@@ -75,8 +75,12 @@ std::string describe_object(const Schema& schema, uint64_t id) {
   if (id == the_database) return "the database";
   if (const std::string_view scope = scope_name(schema, id); !scope.empty()) return fmt::format("schema {}", scope);
   const std::string name{stored_name_of_object(schema, id)};
-  if (schema.tables.contains(id)) return "table " + name;
-  if (schema.views.contains(id)) return "view " + name;
+  if (schema.tables.contains(id))
+    return (materialized_query_of(schema, schema.tables.at(id)) != nullptr ? "materialized view " : "table ") + name;
+  if (schema.views.contains(id)) {
+    const auto* const query = object_as<MaterializedQuery>(schema.views.at(id));
+    return query != nullptr ? "materialized view " + query->table : "view " + name;
+  }
   if (schema.routines.contains(id)) return "function " + name;
   if (schema.types.contains(id)) return "type " + name;
   return name.empty() ? "" : "extension " + name;
