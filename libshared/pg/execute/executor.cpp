@@ -136,9 +136,13 @@ Tag Executor::run_steps(const Statement& statement, std::span<const sql::Paramet
   const auto taken_by = [&](const std::string& sql) {
     return parameters.first(std::min(sql::parameter_names(sql::parse_statement(sql)).size(), parameters.size()));
   };
+  const auto step_of = [&](const std::string& sql) {
+    return Statement::of(sql,
+                         {.sql = sql, .effects = {.locks_rows = written.effects.locks_rows}, .lock_mode = written.lock_mode});
+  };
   const auto run_part = [&](const std::string& sql, sql::NextPart next) -> SqlResult<ChangedRows> {
     ReturnedRows returned;
-    const auto done = run(*Statement::of_sql(sql), taken_by(sql), returned, next);
+    const auto done = run(*step_of(sql), taken_by(sql), returned, next);
     if (!done) return std::unexpected(done.error());
     returned.kept.changes = done->changes;
     return std::move(returned.kept);
@@ -149,7 +153,7 @@ Tag Executor::run_steps(const Statement& statement, std::span<const sql::Paramet
     const std::string rest = statement.has_modifying_ctes() ? must(after_changes(written, *schema, run_part)) : written.sql;
     if (written.merge)
       return fmt::format("MERGE {}", merges_.run(written, rest, taken_by(rest), state_.settings.isolation(), run));
-    return tag_of(must(run(*Statement::of_sql(rest), taken_by(rest), rows, sql::NextPart::none)));
+    return tag_of(must(run(*step_of(rest), taken_by(rest), rows, sql::NextPart::none)));
   };
   // The session cannot repeat it by itself, because later steps depend on the rows of earlier ones.
   return atomically(alone && !connection_->is_running(), [&] { return define::caught(once); }, &rows);
@@ -162,8 +166,10 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
       ordered && std::ranges::max(ordered->numbers) <= parameters.size()) {
     std::vector<sql::Parameter> values;
     for (const size_t number : ordered->numbers) values.push_back(parameters[number - 1]);
-    return execute_sql(*Statement::of(statement.text, {.sql = ordered->sql, .lock_mode = statement.written.lock_mode}), values,
-                       rows, options);
+    const queries::Written& written = statement.written;
+    return execute_sql(
+        *Statement::of(statement.text, {.sql = ordered->sql, .effects = written.effects, .lock_mode = written.lock_mode}), values,
+        rows, options);
   }
   const bool changes = changes_rows(statement);
   const auto of_caller = changes && connection_->is_running() ? std::optional{switches_.told()} : std::nullopt;

@@ -98,7 +98,8 @@ bool Locking::finds_rows_first(const Statement& statement) {
   if (statement.kind == sql::StatementKind::explain) return false;
   if (statement.written.minds_locks) return true;
   if (!statement.locks()) return false;
-  if (!transaction_.is_open()) return statement.kind == sql::StatementKind::select;  // only a transaction waits for locks
+  if (!transaction_.is_open())  // only a transaction waits for locks
+    return statement.kind >= sql::StatementKind::select && statement.kind <= sql::StatementKind::erase;
   return !statement.written.locking.empty();
 }
 
@@ -112,7 +113,10 @@ Tag Locking::run(const Statement& statement, std::span<const sql::Parameter> par
       const auto chosen = define::caught([&] { RowChoice{uses, statement.written, query, all, conditions}.choose(); });
       if (!chosen) return std::unexpected(chosen.error());
     }
-    const auto made = Statement::of(statement.text, statement.written.with_slots(conditions));
+    queries::Written written = statement.written.with_slots(conditions);
+    const auto is_chosen = [&](const queries::LockingQuery& query) { return conditions.contains(query.slot); };
+    if (!std::ranges::all_of(statement.written.locking, is_chosen)) written.lock_mode = statement.written.lock_mode;
+    const auto made = Statement::of(statement.text, std::move(written));
     all.resize(std::min(all.size(), made->written.parameter_count));
     return executor_.run_sql(*made, all, rows, false);
   };

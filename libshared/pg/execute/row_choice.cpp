@@ -85,8 +85,10 @@ void RowChoice::choose() {
   if (waits && &table_ != schema_->find_table(query_.table)) return;
   if (query_.wanted) choose_correlated();
   else if (query_.wait == LockingQuery::Wait::skip) choose_free();
-  else choose_together();
+  else if (const auto chosen = define::caught([&] { choose_together(); }); !chosen)
+    return waits && chosen.error().sqlstate == "42501" ? void() : stop(chosen.error());  // the statement may not need the keys
   if (chosen_.size() > chosen_max()) return;
+  keep_chosen();
   if (query_.volatile_slot != 0) conditions_[query_.volatile_slot] = queries::integer_constant(1);  // the chosen rows have passed
   conditions_[query_.slot] = query_.condition(chosen_.size(), parameters_.size() + 1);
   for (const Key& key : chosen_) append(parameters_, key);
@@ -167,9 +169,9 @@ void RowChoice::take_free(Reading reading, size_t wanted) {
 
 /// The row may have changed between the search and its lock, so it is read again.
 RowChoice::Verdict RowChoice::try_row(const Key& key, const Bytes& place) {
-  if (!volatile_check_.empty() && !finds_row(volatile_check_, parameters_, key, env::LockMode::none)) return Verdict::unfit;
+  if (!volatile_check_.empty() && !finds_row(volatile_check_, parameters_, key)) return Verdict::unfit;
   if (!lock_if_free(place)) return busy_.push_back(key), Verdict::busy;
-  if (!finds_row(check_, parameters_, key, statement_.lock_mode)) return Verdict::unfit;
+  if (!finds_row(check_, parameters_, key)) return Verdict::unfit;
   return add_chosen(key), Verdict::chosen;
 }
 
@@ -198,7 +200,7 @@ void RowChoice::take_correlated(Reading reading) {
       const bool is_locked = lock_if_free(place);
       verdicts_.emplace(place, is_locked ? Verdict::chosen : Verdict::busy);
       if (is_locked) {
-        (void)finds_row(check_, {}, key, statement_.lock_mode);  // so that its newest version is read
+        (void)finds_row(check_, {}, key);  // so that its newest version is read
         add_chosen(key);
       } else {
         busy_.push_back(key);
@@ -240,10 +242,32 @@ void RowChoice::find(const queries::Printed& query, std::span<const sql::Paramet
   worded(search_.find(query.sql, parameters.first(std::min(query.parameters, parameters.size())), sink, reading));
 }
 
-bool RowChoice::finds_row(const std::string& check, std::vector<sql::Parameter> parameters, const Key& key, env::LockMode mode) {
+bool RowChoice::finds_row(const std::string& check, std::vector<sql::Parameter> parameters, const Key& key) {
   append(parameters, key);
   NoRows none;
-  return worded(connection_->execute(check, parameters, none, {.locks = mode})).rows > 0;
+  return worded(connection_->execute(check, parameters, none)).rows > 0;
+}
+
+/// Reads the chosen rows by their keys alone, as a locking query, so that the commit depends on them (P13, K21). The statement cannot do
+/// that: it would also lock the other rows that its plan passes. With no rows this still raises snapshot isolation.
+void RowChoice::keep_chosen() {
+  constexpr size_t listed_keys_max = 1000;
+  const size_t step = query_.keys.size() == 1 ? listed_keys_max : 1;  // SQLite may answer a disjunction by a scan
+  queries::From table{.name = query_.table};
+  walk(query_.keys.front(),
+       {.value = [&](const queries::Value& part) { return table.id = part.source, part.op != queries::Op::column; }});
+  queries::Select query = queries::select_of({queries::integer_constant(1)});
+  query.from.push_back(std::move(table));
+  std::span<const Key> left = chosen_;
+  do {
+    const size_t count = std::min(step, left.size());
+    std::vector<sql::Parameter> keys;
+    for (const Key& key : left.first(count)) append(keys, key);
+    left = left.subspan(count);
+    query.where = query_.condition(count, 1);
+    NoRows none;
+    worded(connection_->execute(print(query).sql, keys, none, {.locks = statement_.lock_mode}));
+  } while (!left.empty());
 }
 
 /// False: another transaction has the row. Nobody else sees what is temporary.

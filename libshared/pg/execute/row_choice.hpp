@@ -27,7 +27,7 @@ class RowChoice : private RowChoiceUses {
             std::vector<sql::Parameter>& parameters, queries::Slots& conditions);
 
   /// Locks the rows that the query gets, and adds their keys to the parameters and a condition on them to the conditions. It adds
-  /// nothing if the query may wait and they are too many. Call it once.
+  /// nothing if the query may wait, and they are too many or the role cannot read their keys. Call it once.
   void choose();
 
  private:
@@ -46,7 +46,8 @@ class RowChoice : private RowChoiceUses {
   size_t count_wanted();
   std::vector<Key> candidates(size_t rows_max, Reading reading);
   void find(const queries::Printed& query, std::span<const sql::Parameter> parameters, sql::RowSink& sink, Reading reading);
-  bool finds_row(const std::string& check, std::vector<sql::Parameter> parameters, const Key& key, env::LockMode mode);
+  bool finds_row(const std::string& check, std::vector<sql::Parameter> parameters, const Key& key);
+  void keep_chosen();
   bool lock_if_free(const Bytes& place);
   Bytes place_of(const Key& key) const;
   void append(std::vector<sql::Parameter>& parameters, const Key& key) const;

@@ -105,7 +105,9 @@ class SessionHost final : public PlainHost, public sql::Routines {
     if (auto may = statement.locks() ? statement.may_lock(session_) : SqlResult<void>{}; !may)
       return std::unexpected(may.error());
     auto done = session_.execute(statement.sql(), parameters, rows,
-                                 {.locks = statement.written.lock_mode, .view_paths = statement.written.view_paths});
+                                 {.locks = statement.written.lock_mode,
+                                  .effects = {.locks_rows = statement.written.effects.locks_rows},
+                                  .view_paths = statement.written.view_paths});
     if (done) return done->kind == sql::StatementKind::select ? done->rows : static_cast<uint64_t>(done->changes);
     const Error& error = done.error().error;
     const bool lacks_catalog = error.cause == Cause::no_such_table && error.about().name.starts_with("pg_");

@@ -279,6 +279,8 @@ class QueryReader {
       before = own, behind = s.text.substr(s.tokens[rows.back().last].end());
       out.columns = std::move(written->columns), out.head = written->head, out.view_paths = written->view_paths;
       out.parameters.merge(written->parameters);
+      if (written->lock_mode != env::LockMode::none)
+        return refuse("0A000", "FOR UPDATE is not supported in an INSERT with so many rows", "lock the rows first");
     }
     out.sql += behind;
     return out;

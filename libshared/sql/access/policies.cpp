@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "sql/access/harmless_conditions.hpp"
@@ -62,6 +63,19 @@ std::string violations(const RowTests& tests, const Table& table, std::string_vi
   return out;
 }
 
+/// Whether a locking clause on the whole query applies to the table at this token. It does not in WITH and in expressions.
+bool yields_rows(const ParsedStatement& s, size_t token) {
+  using enum NodeKind;
+  constexpr std::array around{source, nested_join, from, select, query, subquery};
+  for (const SyntaxNode& node : s.tree().nodes()) {
+    if (!node.is(table) || node.token != token) continue;
+    const SyntaxNode* outer = node.parent;
+    while (outer != nullptr && std::ranges::any_of(around, [&](NodeKind kind) { return outer->is(kind); })) outer = outer->parent;
+    return outer == nullptr;
+  }
+  return false;
+}
+
 /// For one statement. After the first error, what it returns means nothing.
 class Securer {
  public:
@@ -88,8 +102,13 @@ class Securer {
     const ParsedStatement& s;
     Head head = {};
     const Rights& rights;
-    bool stored = false;   // its sources have "main." before them
-    bool is_lent = false;  // the rights are those of a ViewPath, for one source
+    bool stored = false;     // its sources have "main." before them
+    bool is_lent = false;    // the rights are those of a ViewPath, for one source
+    bool is_locked = false;  // it is the query of a view whose rows are locked
+
+    bool locks(const ReadSource& source) const {
+      return is_locked_source(s, source.name) || (is_locked && yields_rows(s, source.name));
+    }
   };
 
   void fail(SqlState state, std::string message, std::string hint = {}) {
@@ -171,7 +190,8 @@ class Securer {
     Edits edits{s.text}, probe = replaces_target ? stand_in_for_target(text, *target) : Edits{s.text};
     for (const ReadSource& source : sources) {
       const auto owner = text.stored ? std::nullopt : examiner_.lent_rights(s, source.name);
-      secure_source({s, text.head, owner ? *owner : text.rights, text.stored, owner.has_value()}, source, harmless, edits, probe);
+      secure_source({s, text.head, owner ? *owner : text.rights, text.stored, owner.has_value(), text.is_locked}, source,
+                    harmless, edits, probe);
     }
     if (error_) return {};
     const std::set<Touch> left = found(examiner_.touched_by(probe.apply()));
@@ -208,7 +228,8 @@ class Securer {
     const std::string& object = table != nullptr ? table->name : view->name;
     const std::string columns = found(examiner_.add_stand_in(read_stand_in(object), object));
     const std::string alias = source.alias == source.name ? " AS " + quote_name(name) : "";
-    std::string rows = table != nullptr ? visible_rows(text, source, *table, harmless) : rows_of_view(*view, columns);
+    std::string rows =
+        table != nullptr ? visible_rows(text, source, *table, harmless) : rows_of_view(*view, columns, text.locks(source));
     if (is_barrier_view(view)) {
       const std::string label = fmt::format("visible_{}", ++names_);
       rows = fmt::format("SELECT * FROM ({}) AS {} WHERE 1{} LIMIT -1 OFFSET 0", rows, label, harmless.of_source(source, label));
@@ -234,20 +255,19 @@ class Securer {
     const std::string alias = fmt::format("visible_{}", ++names_);
     if (same_name(alias, changed_)) cannot("table " + table.name, "a policy needs the name " + alias);
     RowTests tests = tests_of(table, "select", false, alias, text.rights);
-    if (is_locked_source(s, source.name))
-      std::ranges::move(tests_of(table, "update", false, alias, text.rights), std::back_inserter(tests));
+    if (text.locks(source)) std::ranges::move(tests_of(table, "update", false, alias, text.rights), std::back_inserter(tests));
     const bool merges = !text.stored && harmless.surround(source);
     return fmt::format("SELECT * FROM main.{} AS {} WHERE {}{}", quote_name(table.name), alias, all_met(tests),
                        merges ? "" : harmless.of_source(source, alias) + " LIMIT -1 OFFSET 0");
   }
 
   /// As in PostgreSQL, the policies within a view are those for its owner, or with security_invoker for the caller.
-  std::string rows_of_view(const View& view, const std::string& columns) {
+  std::string rows_of_view(const View& view, const std::string& columns, bool is_locked) {
     const auto owner = examiner_.rights_of_view(view.id);
     const std::string query = without_truth_words(in_main(ViewText::decode(runnable_sql(view)).sql));
     if (!owner) cannot("view " + view.name, "its owner does not exist any more");
     if (!takes_step()) return {};
-    const std::string rows = secured({.s = parse_statement(query), .rights = *owner, .stored = true});
+    const std::string rows = secured({.s = parse_statement(query), .rights = *owner, .stored = true, .is_locked = is_locked});
     return fmt::format("WITH visible_{0}({1}) AS ({2}) SELECT * FROM visible_{0}", ++names_, columns, rows);
   }
 

@@ -45,7 +45,7 @@ SqlResult<int64_t> ChangeWriter::on_stage(const BoundPlan& bound, OwnedRows& ret
   auto into = is_secured ? work_.internal_plans().of(bound.plan->row_text, true) : preparer_.plan(bound.plan->row_text);
   if (!into) return std::unexpected(into.error());
   if (is_secured) (*into)->columns = bound.plan->columns;
-  const auto remainder = BatchRunner{*this, bound, env::LockMode::none}.run();
+  const auto remainder = BatchRunner{*this, bound, work_.tables().row_locks()}.run();
   if (!remainder) return std::unexpected(remainder.error());
   const Query& source = *remainder ? (*remainder)->plan->main : bound.plan->source;
   const ResetGuard guard{source};

@@ -12,10 +12,14 @@ ConstraintTiming::ConstraintTiming(const ExecutionContext& context) : ExecutionC
     const auto table = static_cast<uint64_t>(sqlite3_value_int64(values[0]));
     sqlite3_result_int(call, self.settings_.ignores_checks && self.privileges_.known_rights().owns(table) ? 1 : 0);
   });
-  work_.foreign_keys().refer_by([this](ForeignKeyChecks::Lookup lookup) {
-    if (txn_) txn_->reader().refer(lookup == ForeignKeyChecks::Lookup::by_row_key);
+  // A change with a locking clause may read on after a lookup, so its own mode comes back.
+  work_.foreign_keys().refer_by([this, own = std::optional<env::LockMode>{}](ForeignKeyChecks::Lookup lookup) mutable {
+    const bool by_key = lookup == ForeignKeyChecks::Lookup::by_row_key;
+    if (txn_) txn_->reader().refer(by_key);
     const bool by_index = lookup == ForeignKeyChecks::Lookup::by_index;  // as FOR KEY SHARE, which leaves the entries unlocked
-    work_.tables().lock_rows(by_index ? env::LockMode::key_share : env::LockMode::none);
+    if (!own) own = work_.tables().row_locks();
+    work_.tables().lock_rows(by_index ? env::LockMode::key_share : by_key ? env::LockMode::none : *own);
+    if (!by_index && !by_key) own.reset();
     work_.tables().lock_several(by_index || stack_.statement().locks_found_rows);
   });
   work_.foreign_keys().postpone_by([this](uint64_t child, bool begins) { return txn_.postpones_check(child, begins); });

@@ -111,7 +111,7 @@ SqlResult<Outcome> Executor::plan_and_run(const Request& request, RowSink& sink,
   tables.reads_for_one_query(txn_.is_one_statement() && !plan.changes() && !plan.calls && !is_nested);
   tables.expect(plan.forms);
   tables.expect_other_values(plan.reads_temporary || plan.temporary);
-  tables.lock_rows(plan.changes() ? env::LockMode::none : locks);
+  tables.lock_rows(plan.changes() && !request.options.effects.locks_rows ? env::LockMode::none : locks);
   const bool kept =
       plan.calls && plan.reads_temporary && !work_.stages().keep_temporary(true);  // a ROLLBACK TO would end its scan
   const auto& parts = is_nested ? work_.triggers().statement().parts : work_.triggers().parts(false);

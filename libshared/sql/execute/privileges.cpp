@@ -307,14 +307,14 @@ SqlResult<void> Privileges::check_waivers(Plan& plan, std::string_view sql) {
 /// The tables of a view are locked with the rights of the view's owner.
 SqlResult<void> Privileges::check_row_locks(const std::string& relation, const Rights& rights, int depth) {
   constexpr int depth_max = 32;  // the authorizer refuses deeper views
-  if (rights.everything() || depth > depth_max || (depth == 0 && work_.temporary().owns("", relation))) return {};
+  if (role_ == everybody || depth > depth_max || (depth == 0 && work_.temporary().owns("", relation))) return {};
   const auto schema = txn_.present_schema();
   const Table* const table = schema->find_table(relation);
   const View* const view = table == nullptr ? schema->find_view(relation) : nullptr;
   if (table == nullptr && view == nullptr) return {};
   if (!rights.may_some(Right::update, table != nullptr ? table->id : view->id))
     return permission_error(denied(table != nullptr ? "table" : "view", relation, Right::update));
-  if (view == nullptr) return {};
+  if (view == nullptr || (rights.everything() && view->identity.kind == ObjectKind::partition)) return {};
   const ParsedStatement s = parse_statement(view->sql);
   std::vector<std::string> sources;
   for (const SourceName& source : sources_of(s)) sources.push_back(s.name(source.name));

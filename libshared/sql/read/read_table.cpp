@@ -287,6 +287,7 @@ void ReadTables::reads_for_update(uint64_t table, env::LockMode mode) {
   impl_->context.change_mode = mode;
 }
 void ReadTables::lock_rows(env::LockMode mode) { impl_->context.locks = mode; }
+env::LockMode ReadTables::row_locks() const { return impl_->context.locks; }
 void ReadTables::be_optimistic(bool on) { impl_->context.is_optimistic = on; }
 void ReadTables::lock_several(bool on) { impl_->context.locks_several = on; }
 

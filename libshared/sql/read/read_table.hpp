@@ -76,6 +76,7 @@ class ReadTables {
   void reads_for_update(uint64_t table, env::LockMode mode = env::LockMode::no_key_update);
   /// So are those of any table; none: they are not. Between statements only.
   void lock_rows(env::LockMode mode);
+  env::LockMode row_locks() const;
   /// Of lock_rows(): so are rows that are found otherwise, and all of them stay as they are until the commit (P13).
   void lock_several(bool on);
   /// K25: a change reads a row together with its index entry, and does not lock it. Between statements only.

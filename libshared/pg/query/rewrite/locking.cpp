@@ -55,6 +55,15 @@ std::shared_ptr<const Select> standing_alone(const Rewriter& rewriter, Select se
   return shared(std::move(select));
 }
 
+/// False if locks on all that the statement reads would also fall on other tables, or on the one that it changes.
+bool reads_one_table(const Select& statement) {
+  size_t relations = 0;
+  bool changes = statement.change != nullptr;
+  walk(statement, {.from = [&](const From& from) { return relations += from.shape == From::Shape::relation ? 1 : 0, true; },
+                   .select = [&](const Select& part) { return changes |= part.change != nullptr, true; }});
+  return relations == 1 && !changes;
+}
+
 /// Returns the table whose rows can be chosen first; nullptr: there is none.
 const From* locked_table(const Rewriter& rewriter, const Select& bound, const Lock& lock) {
   const auto decline = [&](std::string_view what, std::string remedy) -> const From* {
@@ -62,7 +71,7 @@ const From* locked_table(const Rewriter& rewriter, const Select& bound, const Lo
     unsupported(fmt::format("{} with {}", what, lock.wait == Lock::Wait::skip ? "SKIP LOCKED" : "NOWAIT"), std::string_view::npos,
                 std::move(remedy));
   };
-  if (!never_waits(lock) && (lock.mode < env::LockMode::no_key_update || bound.locks.size() > 1)) return nullptr;
+  if (!never_waits(lock) && bound.locks.size() > 1) return nullptr;
   if (std::ranges::count_if(bound.locks, never_waits) > 1)
     return decline("more than one locking clause", "lock the rows of one table");
   if (lock.sources.size() != 1)
@@ -81,7 +90,8 @@ const From* locked_table(const Rewriter& rewriter, const Select& bound, const Lo
 
 size_t LockPlan::enter(const Select& bound) {
   for (const Lock& lock : bound.locks) mode_ = std::max(mode_, lock.mode), minds_locks_ |= never_waits(lock);
-  uncorrelated_clauses_ += bound.locks.size();
+  unchosen_clauses_ += bound.locks.size();
+  if (!std::exchange(has_entered_, true)) reads_one_table_ = !bound.locks.empty() && reads_one_table(bound);
   return unenclosed_.size();
 }
 
@@ -99,7 +109,8 @@ std::optional<LockingQuery> LockPlan::begin(const Rewriter& rewriter, const Sele
   LockingQuery out{
       .table = table.name, .wait = lock.wait, .slot = ++slots_, .keys = key_values(table, table.declared_key(), from->id)};
   const auto is_fixed = [&](const Value& key) { return bound.where && fixes_column(*bound.where, key); };
-  if (!never_waits(lock) && std::ranges::all_of(out.keys, is_fixed)) return std::nullopt;
+  const bool needs_no_search = lock.mode < env::LockMode::no_key_update || std::ranges::all_of(out.keys, is_fixed);
+  if (!never_waits(lock) && needs_no_search && reads_one_table_) return std::nullopt;
   for (size_t i = 0; i < out.keys.size(); ++i)
     if (const std::string order = table.declared_key()[i].type_order; !order.empty()) out.keys[i] = collated(out.keys[i], order);
   if (table.prepends_tenant()) out.tenant = column_value(from->id, table.column(table.group->tenant)->name, {.type = dynamic});
@@ -138,6 +149,7 @@ bool LockPlan::finish(Rewriter& rewriter, LockingQuery query, const Select& boun
   const bool runs_once = effects_of(check).varies() || effects_of(candidates).volatility == Volatility::effects;
   if (waits && (correlated || runs_once)) return false;
   query.wants_all = !bound.limit;
+  --unchosen_clauses_;
   if (correlated) return lock_correlated(rewriter, std::move(query), bound, select), true;
   query.candidates = standing_alone(rewriter, std::move(candidates));
   query.check = standing_alone(rewriter, std::move(check));
@@ -160,7 +172,6 @@ void LockPlan::lock_correlated(Rewriter& rewriter, LockingQuery query, const Sel
   query.wanted = call("pg_wants", oid::boolean, std::move(key));
   query.wanted_slot = ++slots_;
   select.where = slot_node(query.wanted_slot);
-  --uncorrelated_clauses_;
   unenclosed_.push_back(std::move(query));
 }
 
@@ -189,7 +200,7 @@ Select with_locked_relations(const Select& statement, const sql::Schema& schema,
     From out = mapped(from, mapper);
     if (!from.is_locked || (from.table != nullptr ? from.table->id >= temporary_ids : from.view == nullptr)) return out;
     locked.push_back(from.name);
-    out.checks_policies = from.table != nullptr && sql::RowSecurity::of(schema, from.table->name).enabled;
+    out.checks_policies = from.table == nullptr || sql::RowSecurity::of(schema, from.table->name).enabled;
     return out;
   };
   return mapped(statement, mapper);

@@ -28,7 +28,7 @@ class LockPlan {
   /// True if one says SKIP LOCKED or NOWAIT.
   bool minds_locks() const { return minds_locks_; }
   /// False if only the chosen rows are to be locked.
-  bool locks_what_it_reads() const { return uncorrelated_clauses_ > 0; }
+  bool locks_what_it_reads() const { return unchosen_clauses_ > 0; }
   /// Returns the queries of the whole statement, inner ones before outer ones. Call it once.
   std::vector<LockingQuery> take(const Select& statement);
 
@@ -39,7 +39,9 @@ class LockPlan {
   std::vector<LockingQuery> unenclosed_;  // correlated ones, which wait for a query around them that can run by itself
   env::LockMode mode_ = env::LockMode::none;
   bool minds_locks_ = false;
-  size_t uncorrelated_clauses_ = 0;
+  bool reads_one_table_ = false;  // the statement is a query with a locking clause, and has no other source
+  bool has_entered_ = false;
+  size_t unchosen_clauses_ = 0;  // whose rows are not chosen first
   int32_t slots_ = 0;
 };
 
