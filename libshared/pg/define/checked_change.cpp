@@ -57,6 +57,28 @@ void confine_upsert(const sql::ParsedStatement& s, const sql::UpsertClause& upse
   edits.insert(s.tokens[upsert.where.last - 1].end(), else_outside(partition));
 }
 
+/// Whether a DO UPDATE on the root needs no more of the client than its DO NOTHING: the partition's owner lends the rights, and no policy
+/// asks for the row in the way.
+bool lends_update(const sql::Schema& schema, const Partition& partition) {
+  const sql::Table& root = *schema.find_table(partition.root);
+  if (sql::RowSecurity::of(schema, partition.name).enabled || sql::RowSecurity::of(schema, root.name).enabled) return false;
+  const auto& access = schema.access;
+  return !access || (access->owner_of(partition.id) == access->owner_of(root.id) && access->revoked_from_owner(root.id) == 0 &&
+                     !descriptor_of(root).has_conflict_clause);
+}
+
+/// RETURNING never sees the row that DO NOTHING skips. So a conflict leads to a DO UPDATE that changes nothing, and fails if both
+/// rows are outside of the partition: a unique key need not have the partition key in it.
+void confine_skipping(const sql::ParsedStatement& s, const sql::UpsertClause& upsert, const sql::Schema& schema,
+                      const Partition& partition, const std::string& alias, sql::Edits& edits) {
+  const std::vector<sql::Column>& columns = schema.find_table(partition.root)->columns;
+  const std::string column = sql::quote_name(std::ranges::find(columns, sql::Generated::no, &sql::Column::generated)->name);
+  edits.replace(
+      s.tokens[upsert.action].offset, s.tokens[upsert.action].end(),
+      fmt::format("UPDATE SET {0} = {0} WHERE CASE WHEN ({1} OR {2}) THEN 0{3}", column, qualified_condition(partition, alias),
+                  qualified_condition(partition, "excluded"), else_outside(partition)));
+}
+
 /// SQLite knows no alias in RETURNING.
 void name_parent_in_returning(const sql::ParsedStatement& s, const Partition& partition, sql::Edits& edits) {
   for (const sql::SyntaxNode& node : s.tree().nodes()) {
@@ -148,6 +170,7 @@ void turn_to_root(const sql::ParsedStatement& s, const sql::Schema& schema, cons
   if (!head.returning.empty()) name_parent_in_returning(s, partition, edits);
   for (const sql::UpsertClause& upsert : sql::upsert_clauses(s, head)) {
     if (!upsert.set.empty()) confine_upsert(s, upsert, partition, alias, edits);
+    else if (lends_update(schema, partition)) confine_skipping(s, upsert, schema, partition, alias, edits);
     if (upsert.key_terms.empty()) continue;
     // SQLite finds a partial index by its whole condition, and passes over one that the index lacks.
     const std::string condition = arbiter_condition(s, upsert, schema, partition);

@@ -120,6 +120,18 @@ struct SchemaTraits {
   bool decimals;
 };
 
+/// Whether each ON CONFLICT has DO NOTHING, or the condition CASE WHEN (...) THEN 0 ELSE raise_error(...) END, which is never true.
+bool never_updates(const ParsedStatement& s, const DmlHead& head) {
+  return std::ranges::all_of(upsert_clauses(s, head), [&](const UpsertClause& upsert) {
+    const auto [first, last] = upsert.where;
+    if (upsert.set.empty()) return true;
+    if (upsert.where.empty() || !s.is(first, "CASE") || !s.is(first + 1, "WHEN") || !s.symbol(first + 2, "(")) return false;
+    const size_t then = skip_parentheses(s, first + 2, last);
+    return then + 4 < last && s.is(then, "THEN") && s.at(then + 1) == "0" && s.is(then + 2, "ELSE") && s.is(then + 3, "raise_error") &&
+           skip_parentheses(s, then + 4, last) + 1 == last;
+  });
+}
+
 }  // namespace
 
 void Planner::use_schema(const Schema& stored) {
@@ -226,7 +238,7 @@ SqlResult<void> Planner::note_programs(const ParsedStatement& s, RowChange::Targ
   const bool by_default = inserts && (table != nullptr ? std::ranges::any_of(table->columns, has_call) : temporary_.calls_routine());
   plan.calls = by_default || plan.effects.calls_routine;
   if (!plan.triggers && !plan.calls) return {};
-  plan.assigned = assigned_by(s);
+  plan.assigned = !s.head.dml.upsert.empty() && never_updates(s, s.head.dml) ? nullptr : assigned_by(s);
   plan.can_lift = false;
   const Event event = inserts ? Event::insert : plan.kind == StatementKind::update ? Event::update : Event::erase;
   const bool before = plan.triggers && (plan.triggers->needs_each_row(event) || (plan.assigned && plan.triggers->needs_each_row(Event::update)));
@@ -436,7 +448,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   plan.reads_temporary = names_temporary(s);
   plan.table = table.id;
   plan.claims = head.kind != StatementKind::erase && needs_claims(head.dml, table);
-  plan.only_ignores = head.dml.upsert.empty() ? head.dml.on_conflict == OnConflict::ignore : set_lists(s, head.dml).empty();
+  plan.only_ignores = head.dml.upsert.empty() ? head.dml.on_conflict == OnConflict::ignore : never_updates(s, head.dml);
   const bool has_triggers = has_firing_triggers(*schema_, table.name);
   if (!has_triggers) plan.proposed = columns_set_as_proposed(s, head.dml, table);
   if (const Assigned names = head.dml.upsert.empty() ? nullptr : assigned_by(s))
