@@ -14,6 +14,7 @@
 #include "pg/type/values.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/stored_names.hpp"
 
 namespace ddb::pg {
 
@@ -235,12 +236,18 @@ void PartitionDefiner::remove_late_rows(const std::string& parent, const Partiti
 /// An inherited index has the rows of all partitions, so the partition's own is no longer needed. For the same reason either may be gone.
 void PartitionDefiner::step(const std::string& parent_index, const AttachIndex& attached) {
   const auto schema = with_temporaries();
-  const auto part = find_index(*schema, relation_number(*schema, attached.index).value_or(0));
+  auto part = find_index(*schema, relation_number(*schema, attached.index).value_or(0));
   if (!part) return;
-  const auto partition = Partition::find(*schema, part->table->name);
+  // A constraint's index is stored without its schema, so the name may have led to the inherited one.
+  const sql::Table& table = *part->table;
+  const auto own = std::ranges::find_if(table.indexes, [&](const sql::Index& one) {
+    return !is_inherited(one.id) && sql::name_within(table, one.name) == sql::name_within(table, part->name);
+  });
+  if (own != table.indexes.end()) part = find_index(*schema, oid_of(own->id)).value_or(*part);
+  const auto partition = Partition::find(*schema, table.name);
   if (!partition || !has_index_like(with_ancestors(*schema, parent_of(*schema, *partition)), *part))
     stop("42P17", fmt::format("cannot attach index \"{}\" as a partition of index \"{}\"", attached.index, parent_index));
-  execute({"DROP INDEX IF EXISTS " + sql::quote_name(attached.index)});
+  execute({"DROP INDEX IF EXISTS " + sql::quote_name(own != table.indexes.end() ? own->name : attached.index)});
 }
 
 void PartitionDefiner::drop_partition(const std::string& name, bool cascades) {
