@@ -176,6 +176,23 @@ test_expect_success 'SE22: what is restored without its owner does not act, nor 
 	test_expect_code 1 psql -Xq -U app "${DDB_PG%/*}/rented" -c "INSERT INTO fired VALUES (1)" && pg -c "DROP DATABASE rented" -c "DROP DATABASE sublet"
 '
 
+cat >refreshed.sql <<'EOF'
+CREATE FUNCTION counted() RETURNS bigint LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT count(*) FROM seen); END';
+CREATE MATERIALIZED VIEW direct AS TABLE seen WITH NO DATA; CREATE MATERIALIZED VIEW called AS SELECT counted() WITH NO DATA
+EOF
+# is_not_refreshed VIEW: not even by a session that has just read the same for itself.
+is_not_refreshed() {
+	test_expect_code 1 psql -XAtq "${DDB_PG%/*}/rented" -c 'SELECT counted()' -c "REFRESH MATERIALIZED VIEW $1" >out 2>err &&
+		is 0 cat out && grep 'seen: the role that owned it does not exist' err
+}
+
+test_expect_success 'SE22: a materialized view of a superuser gets no rows from a view without its owner' '
+	ddb-backup restore with-tenant --database rented && psql -Xq -v ON_ERROR_STOP=1 "${DDB_PG%/*}/rented" -f refreshed.sql &&
+	is_not_refreshed direct && is_not_refreshed called &&
+	psql -Xq "${DDB_PG%/*}/rented" -c "ALTER VIEW seen OWNER TO app" && psql -Xq "${DDB_PG%/*}/rented" -c "REFRESH MATERIALIZED VIEW direct" &&
+	pg -c "DROP DATABASE rented"
+'
+
 test_expect_success 'a role that the cluster lacks is named; the markers of a killed restore do not stay' '
 	ddb-backup restore saved --data elsewhere -t audit 2>err && grep "has no role app" err &&
 	before=$(now) && ddb-route --txn-id pay -c "UPDATE step SET n = n + 10" && ddb-backup incr saved &&

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
+#include "sql/access/hidden_objects.hpp"
 #include "sql/access/owners.hpp"
 #include "sql/access/policies.hpp"
 #include "sql/access/scopes.hpp"
@@ -51,8 +52,12 @@ SqlResult<void> Privileges::as_owner(uint64_t object, const std::function<void(u
       txn_.has_created(object) || !stored_name_of_object(*catalog_.schema(settings_.migration), object).empty();
   const uint64_t recorded = (*grants)->owner_of(object), owner = recorded != everybody || is_stored ? recorded : role_;
   const auto run = [&] {
-    if (txn_.present_schema()->tables.contains(object)) while_defining(object, [&] { body(owner); });
-    else body(owner);
+    const auto schema = txn_.present_schema();
+    if (!schema->tables.contains(object)) return body(owner);
+    const Restore refreshing{is_refreshing_,
+                             is_refreshing_ || materialized_query_of(*schema, schema->tables.at(object)) != nullptr};
+    if (is_refreshing_ && minds_view_owners_) work_.forget_checked_plans();  // they may be for a superuser's own use
+    while_defining(object, [&] { body(owner); });
   };
   if (owner == role_) return run(), SqlResult<void>{};
   if (owner != everybody) {
@@ -231,8 +236,8 @@ Result<std::vector<const View*>> Privileges::views_of_others(const ParsedStateme
   if (views.empty()) return views;
   minds_view_owners_ = true;
   if (const auto known = rights(); !known) return std::unexpected(known.error());
-  // A superuser can look at what a missing owner has left, but its functions do not hand that to others.
-  const bool is_own_use = Rights::of_session(roles_.get(), grants_, session_role_).everything();
+  // A superuser can look at what a missing owner has left, but its functions and materialized views do not hand that to others.
+  const bool is_own_use = !is_refreshing_ && Rights::of_session(roles_.get(), grants_, session_role_).everything();
   std::erase_if(views, [&](const View* view) {
     return belongs_to_superuser(view->id, *grants_, *roles_) ||
            (is_own_use && roles_->find(grants_->owner_of(view->id)) == nullptr);

@@ -115,6 +115,7 @@ class Privileges {
   uint64_t role_ = everybody;
   uint64_t session_role_ = everybody;  // the same outside of as_owner()
   bool minds_view_owners_ = false;
+  bool is_refreshing_ = false;       // within as_owner() of a materialized view
   std::optional<uint64_t> defined_;  // of while_defining()
   uint64_t unforced_ = everybody;    // the role of without_force()
   Rights rights_;
