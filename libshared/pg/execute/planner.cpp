@@ -8,14 +8,12 @@
 #include "pg/execute/read_statement.hpp"
 #include "pg/execute/setting_commands.hpp"
 #include "pg/execute/statement_traits.hpp"
-#include "pg/execute/temporary_views.hpp"
 #include "pg/parse/parameters.hpp"
 #include "pg/parse/scan.hpp"
 #include "sql/parse/effects.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/read/as_of.hpp"
-#include "sql/session/outdated_statement.hpp"
 
 namespace ddb::pg {
 
@@ -71,27 +69,15 @@ SqlResult<std::shared_ptr<Statement>> Planner::read_filling(std::string_view tex
 }
 
 SqlResult<void> Planner::look_for(std::string_view text) {
-  if (!connection_.is_open() || transaction_.has_failed()) return {};
-  if (const auto known = connection_->look_for(text); !known) return std::unexpected(sql::to_sql_error(known.error()));
-  return connection_->is_running() ? SqlResult<void>{}
-                                   : follow_renamed_columns(schemas_, connection_.session(), state_.settings.zone());
+  const auto known = connection_.is_open() && !transaction_.has_failed() ? connection_->look_for(text) : Result<void>{};
+  return known ? SqlResult<void>{} : std::unexpected(sql::to_sql_error(known.error()));
 }
 
 SqlResult<std::shared_ptr<Statement>> Planner::read(std::string_view text, std::span<const uint32_t> parameter_types) {
   if (auto known = look_for(text); !known) return std::unexpected(known.error());
   if (const size_t at = explained_execute(text); at > 0) return read_explained_execute(text, at);
   const auto schema = schema_for(text);
-  auto made = read(reading_of(*schema, text, parameter_types));
-  if (made) (*made)->origin.schema = schema;
-  return made;
-}
-
-SqlResult<std::shared_ptr<Statement>> Planner::read_again(const Statement& statement) {
-  auto made = read(statement.text, statement.parameter_types);
-  if (!made) return made;
-  if (!(*made)->is_sql() || !has_same_result_types(statement, **made)) return std::unexpected(sql::outdated_statement());
-  if (auto runs = may_run(**made); !runs) return std::unexpected(runs.error());
-  return made;
+  return read(reading_of(*schema, text, parameter_types));
 }
 
 /// The present one, or that of the text's AS OF SYSTEM TIME.
