@@ -58,7 +58,8 @@ test_expect_success 'PostgreSQL clients say it by a setting' '
 	if ! command -v psql; then return 0; fi
 	test_start pg ddb-route --pg "unix:$PWD/.s.PGSQL.5432" --log pg.log && test_within 30 grep -q "serves PostgreSQL" pg.log &&
 	echo "SELECT amount FROM account LIMIT 1; SET ddb.migration = '\''0002-cents'\''; SELECT cents FROM account LIMIT 1; BEGIN; SELECT currency FROM account LIMIT 1; COMMIT; RESET ddb.migration; SELECT town FROM account LIMIT 1;" |
-	PGHOST=$PWD PGPORT=5432 psql --no-psqlrc --set=ON_ERROR_STOP=1 -At && test_stop pg
+	PGHOST=$PWD PGPORT=5432 psql --no-psqlrc --set=ON_ERROR_STOP=1 -At &&
+	PGOPTIONS="-c ddb.migration=0002-cents" psql -h "$PWD" -p 5432 -XAt -c "SELECT cents FROM account LIMIT 1" >first && grep -x "[0-9-][0-9]*" first && test_stop pg
 '
 
 test_expect_success 'neither release has met an error, and all rows and entries fit together, on both sides' '

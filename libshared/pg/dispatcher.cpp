@@ -12,7 +12,9 @@
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
 #include "sql/execute/restore.hpp"
+#include "sql/execute/retry_policy.hpp"
 #include "sql/schema/alter_table.hpp"
+#include "sql/session/outdated_statement.hpp"
 
 namespace ddb::pg {
 
@@ -61,6 +63,31 @@ Tag Dispatcher::perform(Statement& statement, std::span<const sql::Parameter> pa
   if (tag)
     for (const std::string& warning : statement.warnings) output.notice(Severity::warning, "01000", warning);
   return tag;
+}
+
+Tag Dispatcher::perform_for_client(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
+  const bool has_plan = statement.is_translation && statement.is_sql() &&
+                        (statement.kind == sql::StatementKind::select || changes_rows(statement));
+  if (!has_plan && !std::holds_alternative<DoCommand>(statement.command)) return perform(statement, parameters, rows, alone);
+  const bool own = alone && !transaction.is_open();
+  const Effects::Mark before = transaction.effects().mark();
+  const uint64_t commits = transaction.partial_commits();
+  std::shared_ptr<Statement> again;
+  for (sql::RetryBudget budget;; budget.count_failure()) {
+    if (has_plan && (budget.attempt() > 1 || statement.origin.schema.lock() != schemas.with_temporaries())) {
+      auto made = planner.read_again(statement);
+      if (!made) return std::unexpected(made.error());
+      again = *std::move(made);
+      if (!statement.columns) rows.are_of(again);
+    }
+    Statement& present = again ? *again : statement;
+    Tag tag = perform(present, parameters, rows, alone);
+    if (tag || !sql::is_outdated(tag.error()) || !budget.allows_retry()) return tag;
+    const bool may_have_written = !has_plan || present.has_steps() || present.written.is_call;
+    if (rows.sent() > 0 || transaction.partial_commits() != commits || (!own && may_have_written)) return tag;
+    if (own && transaction.is_open()) transaction.fail();
+    if (!transaction.effects().repeat_from(before)) return tag;
+  }
 }
 
 Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) try {

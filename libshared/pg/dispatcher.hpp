@@ -21,6 +21,7 @@ class Dispatcher : public Performer {
 
   SqlResult<void> ready_to_run(const Statement& statement) override;
   Tag perform(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) override;
+  Tag perform_for_client(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) override;
 
   SessionState state;
   Output output{state};

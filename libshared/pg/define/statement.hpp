@@ -53,6 +53,7 @@ struct Statement {
   std::vector<uint32_t> types;            // of the columns, as the client was told: they stay so; empty: not told yet
   std::shared_ptr<Statement> shown = {};  // of one that calls functions: what it is once they have run
   Origin origin = {};
+  bool is_translation = false;             // of `text`, so Planner::read_again() can repeat that
   std::vector<std::string> warnings = {};  // for the client, whenever it succeeds
   std::shared_ptr<const Described> described = {};
   sql::StatedIdentities identities = {};  // of the objects that it creates or renames

@@ -14,6 +14,7 @@
 #include "pg/execute/unpopulated.hpp"
 #include "pg/parse/parameters.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/session/outdated_statement.hpp"
 
 namespace ddb::pg {
 
@@ -102,6 +103,7 @@ Tag Executor::run_alone(const Statement& statement, std::span<const sql::Paramet
   const Effects::Mark before = transaction_.effects().mark();
   DDB_ASSERT(!transaction_.is_open());
   state_.settings.begin();
+  const auto written_for = connection_->present_schema();
   Tag tag = run_in_transaction(statement, parameters, rows);
   if (!transaction_.is_open()) {
     transaction_.effects().end_transaction(tag.has_value());
@@ -112,6 +114,7 @@ Tag Executor::run_alone(const Statement& statement, std::span<const sql::Paramet
   if (tag || tag.error().sqlstate != "40001" || rows.sent() > 0) return tag;
   transaction_.fail();
   if (!transaction_.effects().repeat_from(before)) return tag;
+  if (connection_->present_schema() != written_for) return std::unexpected(sql::outdated_statement());
   return atomically(true, [&] { return run_in_transaction(statement, parameters, rows); }, &rows);
 }
 
@@ -257,9 +260,12 @@ Tag Executor::atomically(bool alone, const std::function<Tag()>& run, const Rece
   const bool own = alone && !transaction_.is_open();
   const Effects::Mark before = transaction_.effects().mark();
   const uint64_t commits = transaction_.partial_commits();
+  const auto written_for = own && rows != nullptr ? connection_->present_schema() : nullptr;
   for (sql::RetryBudget budget;; budget.count_failure()) {
     if (auto begun = transaction_.begin_implicit(); !begun) return std::unexpected(begun.error());
     if (auto isolated = connection_.isolate(); !isolated) return std::unexpected(isolated.error());
+    if (written_for && budget.attempt() > 1 && connection_->schema().value_or(written_for) != written_for)
+      return std::unexpected(sql::outdated_statement());
     auto tag = run();
     const auto ended = tag && own ? transaction_.end_implicit() : SqlResult<void>{};
     if (tag && ended) return tag;

@@ -42,6 +42,7 @@ class Executor : private ExecutorUses {
   SqlResult<void> execute_own(const std::string& sql, sql::StatementOptions options = {});
 
   /// Calls `run` in a transaction. If that is its own, it commits, and is run again after a conflict unless some of `rows` were sent.
+  /// With `rows` it is a translated statement, so after a change of the schema the caller has to repeat it (sql::outdated_statement()).
   Tag atomically(bool alone, const std::function<Tag()>& run, const Receiver* rows = nullptr);
 
  private:

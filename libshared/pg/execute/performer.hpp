@@ -16,6 +16,9 @@ class Performer {
   virtual SqlResult<void> ready_to_run(const Statement& statement) = 0;
   /// `alone`: as for Executor.
   virtual Tag perform(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) = 0;
+  /// The same for a statement of the client. It translates that again if the schema changes before it has had any effect.
+  virtual Tag perform_for_client(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows,
+                                 bool alone) = 0;
 };
 
 }  // namespace ddb::pg

@@ -8,12 +8,14 @@
 #include "pg/execute/read_statement.hpp"
 #include "pg/execute/setting_commands.hpp"
 #include "pg/execute/statement_traits.hpp"
+#include "pg/execute/temporary_views.hpp"
 #include "pg/parse/parameters.hpp"
 #include "pg/parse/scan.hpp"
 #include "sql/parse/effects.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/read/as_of.hpp"
+#include "sql/session/outdated_statement.hpp"
 
 namespace ddb::pg {
 
@@ -69,15 +71,31 @@ SqlResult<std::shared_ptr<Statement>> Planner::read_filling(std::string_view tex
 }
 
 SqlResult<void> Planner::look_for(std::string_view text) {
-  const auto known = connection_.is_open() && !transaction_.has_failed() ? connection_->look_for(text) : Result<void>{};
-  return known ? SqlResult<void>{} : std::unexpected(sql::to_sql_error(known.error()));
+  // ddb.migration chooses the schema, so the session must know it by now. Runner::run() reports what fails here.
+  if (!connection_.is_open() && state_.settings.get("ddb.migration") != "") (void)connection_.open();
+  if (!connection_.is_open() || transaction_.has_failed()) return {};
+  if (!transaction_.is_open() && !connection_->is_running()) (void)connection_.follow_settings();
+  if (const auto known = connection_->look_for(text); !known) return std::unexpected(sql::to_sql_error(known.error()));
+  return connection_->is_running() ? SqlResult<void>{}
+                                   : follow_renamed_columns(schemas_, connection_.session(), state_.settings.zone());
 }
 
 SqlResult<std::shared_ptr<Statement>> Planner::read(std::string_view text, std::span<const uint32_t> parameter_types) {
   if (auto known = look_for(text); !known) return std::unexpected(known.error());
   if (const size_t at = explained_execute(text); at > 0) return read_explained_execute(text, at);
   const auto schema = schema_for(text);
-  return read(reading_of(*schema, text, parameter_types));
+  auto made = read(reading_of(*schema, text, parameter_types));
+  if (made) (*made)->origin.schema = schema, (*made)->is_translation = true;
+  return made;
+}
+
+SqlResult<std::shared_ptr<Statement>> Planner::read_again(const Statement& statement) {
+  auto made = read(statement.text, statement.parameter_types);
+  if (!made) return made;
+  const bool breaks_description = statement.columns && !has_same_result_types(statement, **made);
+  if (!(*made)->is_sql() || breaks_description) return std::unexpected(sql::outdated_statement());
+  if (auto runs = may_run(**made); !runs) return std::unexpected(runs.error());
+  return made;
 }
 
 /// The present one, or that of the text's AS OF SYSTEM TIME.

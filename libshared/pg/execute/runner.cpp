@@ -29,7 +29,7 @@ Tag Runner::run(Statement& statement, std::span<const sql::Parameter> parameters
 Tag Runner::measure(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
   // What EXECUTE runs comes here by itself.
   if (state_.surroundings.statements == nullptr || std::holds_alternative<ExecuteCommand>(statement.command))
-    return performer_.perform(statement, parameters, rows, alone);
+    return performer_.perform_for_client(statement, parameters, rows, alone);
   gateway::Statements::Run measured{*state_.surroundings.statements, monitor_.account()};
   const auto so_far = [this] { return connection_.is_open() ? connection_->rows_examined() : 0; };
   const uint64_t before = so_far();
@@ -37,7 +37,7 @@ Tag Runner::measure(Statement& statement, std::span<const sql::Parameter> parame
   auto admitted = admission_.enter(monitor_.account(), monitor_.last_statement(), measured.since(), timeout,
                                    transaction_.in_block(), transaction_.is_implicit() || state_.locks.lease());
   if (!admitted) reword(admitted.error(), state_.timed_out);
-  auto tag = admitted ? performer_.perform(statement, parameters, rows, alone) : std::unexpected(admitted.error());
+  auto tag = admitted ? performer_.perform_for_client(statement, parameters, rows, alone) : std::unexpected(admitted.error());
   if (admitted) admission_.leave(monitor_.account(), monitor_.last_statement(), tag.has_value());
   const uint64_t examined = std::max(so_far(), before) - before;  // the statement may have replaced the session
   // Not the statement's own text: DEALLOCATE may have ended its life.

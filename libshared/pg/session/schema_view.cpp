@@ -93,8 +93,26 @@ std::optional<std::vector<std::string>> SchemaView::search_path(const sql::Schem
 void SchemaView::note_definition(std::string_view sql) {
   doubt_temporaries();
   sql::for_each_name(sql, [this](std::string_view name) {
-    if (name.starts_with(temporary_prefix)) note_temporary(std::string{name});
+    if (!name.starts_with(temporary_prefix)) return;
+    const std::string key = sql::to_lower(name);
+    const bool is_new = !view_texts_.contains(key);
+    note_temporary(std::string{name});
+    if (is_new && view_texts_.contains(key)) confirm_view(view_texts_.at(key));
   });
+}
+
+std::vector<SchemaView::LaggingView> SchemaView::lagging_views() {
+  if (view_schemas_.empty()) return {};
+  (void)with_temporaries();
+  const auto is_gone = [&](const auto& entry) {
+    return std::ranges::none_of(view_texts_, [&](const auto& view) { return view.second == entry.first; });
+  };
+  if (!connection_->in_transaction()) std::erase_if(view_schemas_, is_gone);
+  std::vector<LaggingView> out;
+  for (const auto& [name, script] : view_texts_)
+    if (const auto then = view_schemas_.at(script); then != connection_->present_schema())
+      out.push_back({name, script, joined(then)});
+  return out;
 }
 
 void SchemaView::note_temporary(const std::string& table) {
@@ -116,7 +134,8 @@ void SchemaView::note_temporary(const std::string& table) {
   made.id = found ? 0 : 1;  // dropped: a rollback may bring it back
   if (!found) return temporaries_.push_back(std::move(made));
   // A view, and a table whose definition takes the session's functions, have only their columns.
-  if (text.empty()) view_texts_[name] = connection_->temporary_view_text(table);
+  if (text.empty())
+    view_schemas_.try_emplace(view_texts_[name] = connection_->temporary_view_text(table), connection_->present_schema());
   sql::PrivateDb copy;
   auto read = !text.empty() && copy.run(text) ? sql::read_schema(copy.get(), {}).value_or(sql::Schema{}) : sql::Schema{};
   if (read.tables.size() == 1) {

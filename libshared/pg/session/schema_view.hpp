@@ -40,6 +40,15 @@ class SchemaView {
   void note_definition(std::string_view sql);
   /// Any temporary relation may have been changed or dropped.
   void doubt_temporaries() { temporaries_sure_ = false; }
+  /// A temporary view whose text has the names of another schema than the present one.
+  struct LaggingView {
+    std::string name;
+    std::string script;                              // as Session::temporary_view_text()
+    std::shared_ptr<const sql::Schema> written_for;  // with temporary objects and partitions
+  };
+  std::vector<LaggingView> lagging_views();
+  /// The script means the same in the present schema.
+  void confirm_view(const std::string& script) { view_schemas_[script] = connection_->present_schema(); }
   /// The caller may change these. Functions are those of pg_temp; triggers are those of temporary tables.
   std::vector<sql::SchemaObject>& edit_temporary_routines() { return with_.reset(), temporary_routines_; }
   std::vector<sql::Trigger>& edit_temporary_triggers() { return with_.reset(), temporary_triggers_; }
@@ -75,6 +84,9 @@ class SchemaView {
   std::shared_ptr<const std::set<std::string>> hidden_;
   std::shared_ptr<const sql::Schema> searched_;     // for partitioned tables
   std::shared_ptr<const sql::Schema> partitioned_;  // the same with partitions as tables; nullptr: it has none
+
+  // What temporary views were written for. The key is their script, because a rollback brings back an earlier one.
+  std::map<std::string, std::shared_ptr<const sql::Schema>> view_schemas_;
 };
 
 }  // namespace ddb::pg

@@ -8,6 +8,7 @@
 #include "sql/parse/statement.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/schema_text/key_order_text.hpp"
+#include "sql/session/outdated_statement.hpp"
 #include "sql/session/pragma.hpp"
 #include "sql/session/pragma_columns.hpp"
 #include "sql/session/route_explainer.hpp"
@@ -32,6 +33,11 @@ const ParsedStatement* usual_control(std::string_view sql) {
   return found != all->end() ? found : nullptr;
 }
 
+bool is_query_or_change(std::string_view sql) {
+  const StatementKind kind = parse_statement(sql).head.kind;
+  return kind >= StatementKind::select && kind <= StatementKind::erase;
+}
+
 /// Why a statement about files is refused, and what to run instead.
 std::optional<Error> about_files(const ParsedStatement& s) {
   if (s.is(0, "ATTACH") || s.is(0, "DETACH"))
@@ -47,6 +53,7 @@ std::optional<Error> about_files(const ParsedStatement& s) {
 }  // namespace
 
 Executed Dispatcher::execute(Request request, Delivery& delivery) {
+  const auto written_for = txn_.present_schema();
   if (auto settled = settle(); !settled) return std::unexpected(settled.error());
   if (auto known = catalog_.look_for(request.sql); !known) return std::unexpected(to_sql_error(known.error()));
   const bool is_counted = catalog_.counts_statements() && !stack_.is_running();
@@ -59,7 +66,8 @@ Executed Dispatcher::execute(Request request, Delivery& delivery) {
   const auto outside = progress_.outside_step();
   const bool is_alone = !block_.is_open() && !stack_.is_running();
   if (is_alone) request.options.locks = env::LockMode::none;
-  auto answer = is_alone ? execute_with_newest_schema(request, delivery) : execute_in_turn(request, delivery);
+  auto answer =
+      is_alone ? execute_with_newest_schema(request, delivery, written_for) : execute_in_turn(request, delivery, written_for);
   if (is_counted) {
     const auto time = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - began);
     catalog_.count_statement(*txn_.present_schema(), time, answer ? nullptr : &answer.error().error, request.sql);
@@ -69,22 +77,29 @@ Executed Dispatcher::execute(Request request, Delivery& delivery) {
 }
 
 /// A client that has seen the rows of another gateway's transaction may ask for its tables before they are known here.
-Executed Dispatcher::execute_with_newest_schema(const Request& request, Delivery& delivery) {
+Executed Dispatcher::execute_with_newest_schema(const Request& request, Delivery& delivery,
+                                                const std::shared_ptr<const Schema>& written_for) {
   const bool was_open = block_.is_open();
   const AttemptScope scope{was_open ? nullptr : runner_.watcher()};
-  auto answer = execute_in_turn(request, delivery);
+  auto answer = execute_in_turn(request, delivery, written_for);
   if (answer || was_open || block_.is_open() || delivery.has_started() || !is_unknown_name(answer.error().error)) return answer;
   const auto before = catalog_.schema();
-  if (catalog_.newest_schema() && catalog_.schema() != before && scope.undo()) answer = execute_in_turn(request, delivery);
+  if (catalog_.newest_schema() && catalog_.schema() != before && scope.undo())
+    answer = execute_in_turn(request, delivery, written_for);
   return answer;
 }
 
-Executed Dispatcher::execute_in_turn(const Request& request, Delivery& delivery) {
+/// `written_for`: the schema before any wait; nullptr: the statement holds for any.
+Executed Dispatcher::execute_in_turn(const Request& request, Delivery& delivery,
+                                     const std::shared_ptr<const Schema>& written_for) {
   name_.forget_if_committed();
   const bool had_turn = turns_.is_taken();
   if (executor_.prefetcher().is_open() && !had_turn && turns_.is_required()) executor_.prefetcher().close();  // PF2
   const auto turned = turns_.take_for(request);
-  auto answer = turned ? dispatch(request, delivery) : std::unexpected(to_sql_error(turned.error()));
+  const bool is_late = !runner_.means_the_same(request, written_for) && is_query_or_change(request.sql);
+  auto answer = !turned   ? std::unexpected(to_sql_error(turned.error()))
+                : is_late ? std::unexpected(outdated_statement())
+                          : dispatch(request, delivery);
   system_tables_.update_counters(answer);
   turns_.pause(had_turn || answer);  // or a role without the right to write could keep the lock
   if (!answer) name_.explain(answer.error());

@@ -46,8 +46,10 @@ class Dispatcher : private SessionContext {
   PragmaRunner& pragmas() { return pragmas_; }
 
  private:
-  Executed execute_with_newest_schema(const Request& request, Delivery& delivery);
-  Executed execute_in_turn(const Request& request, Delivery& delivery);
+  Executed execute_with_newest_schema(const Request& request, Delivery& delivery,
+                                      const std::shared_ptr<const Schema>& written_for);
+  Executed execute_in_turn(const Request& request, Delivery& delivery,
+                           const std::shared_ptr<const Schema>& written_for = nullptr);
   Executed dispatch(const Request& request, Delivery& delivery);
   Executed dispatch_parsed(const ParsedStatement& s, const Request& request, Delivery& delivery);
   Executed dispatch_command(const ParsedStatement& s, const Request& request, Delivery& delivery);

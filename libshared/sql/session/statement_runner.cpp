@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/session/outdated_statement.hpp"
+
 namespace ddb::sql {
 
 Executed StatementRunner::run(const Request& request, Delivery& delivery) {
@@ -23,9 +25,9 @@ bool StatementRunner::is_query(const Request& request) const {
   return plan != nullptr && !plan->changes();
 }
 
-/// A statement that was translated for the types of its columns would store values that their new types forbid.
-bool StatementRunner::means_the_same(std::string_view sql, const std::shared_ptr<const Schema>& before) const {
-  return !settings_.options.tells_decimals || before == nullptr || !meets_new_type(sql, *before, *txn_.present_schema());
+bool StatementRunner::means_the_same(const Request& request, const std::shared_ptr<const Schema>& before) const {
+  return !settings_.options.tells_decimals || before == nullptr ||
+         !is_outdated(request.sql, request.options.partition, *before, *txn_.present_schema());
 }
 
 /// At first it does not lock the rows that it scans, so it could lose against other gateways every time. After some attempts it locks
@@ -37,6 +39,7 @@ Executed StatementRunner::run_alone(const Request& request, Delivery& delivery, 
   constexpr int attempts_without_gates = 6;
   int passers = 64;  // so many writers that have passed the gates before may still win
   std::set<uint64_t> gates;
+  const auto written_for = txn_.present_schema();
   const auto at = time_.resolve(when);
   if (!at) return std::unexpected(at.error());
   std::optional<env::HeldLocks> locks;
@@ -46,7 +49,7 @@ Executed StatementRunner::run_alone(const Request& request, Delivery& delivery, 
     const bool locks_scans = budget.attempt() > attempts_without_scan_locks &&
                              settings_.isolation == env::Isolation::serializable && !is_query(request);
     const bool had_gates = !gates.empty(), needs_gates = budget.attempt() >= attempts_without_gates && !turns_.is_required();
-    auto outcome = run_and_commit(request, delivery, *at, locks, locks_scans, needs_gates ? &gates : nullptr);
+    auto outcome = run_and_commit(request, delivery, *at, locks, locks_scans, needs_gates ? &gates : nullptr, written_for);
     if (block_.is_open()) {  // by a function, so the caller commits
       if (txn_.is_lost()) block_.close();
       return delivery.finish(std::move(outcome));
@@ -56,8 +59,8 @@ Executed StatementRunner::run_alone(const Request& request, Delivery& delivery, 
     if (why.code == Code::conflict) executor_.note_conflict();
     const bool rowid_is_taken =
         why.code == Code::exists && work_.stages().drawn(why.detail);  // by a row that has brought its own
-    const bool retries =
-        ((is_retryable(why) && !*at) || rowid_is_taken) && !delivery.has_started() && budget.allows_retry() && scope.undo();
+    const bool retries = ((is_retryable(why) && !*at && !is_outdated(outcome.error())) || rowid_is_taken) &&
+                         !delivery.has_started() && budget.allows_retry() && scope.undo();
     // Scans lock in the order of the keys. With a lock from the middle, two of them would deadlock. Gates come before rows.
     const bool keeps_locks =
         why.code != Code::deadlock && txn_ && budget.attempt() != attempts_without_scan_locks && (had_gates || gates.empty());
@@ -66,8 +69,7 @@ Executed StatementRunner::run_alone(const Request& request, Delivery& delivery, 
     if (!had_gates || why.code != Code::conflict || --passers < 0)
       budget.count_failure(locks && locks_scans ? locks->keys.size() : 0);
     control_.rollback();
-    // After a change of a column's type, which is rare, the locks are left to expire.
-    if (!retries || !means_the_same(request.sql, work_.schema())) return std::unexpected(outcome.error());
+    if (!retries) return std::unexpected(outcome.error());
   }
 }
 
@@ -82,10 +84,11 @@ Result<void> StatementRunner::close_gates(const std::set<uint64_t>& tables) {
 /// It closes the `gates` of these tables, and adds those that it changes.
 SqlResult<Outcome> StatementRunner::run_and_commit(const Request& request, Delivery& delivery, const env::Past& at,
                                                    std::optional<env::HeldLocks>& locks, bool locks_scans,
-                                                   std::set<uint64_t>* gates) {
+                                                   std::set<uint64_t>* gates, const std::shared_ptr<const Schema>& written_for) {
   work_.sequences().begin_statement();
   auto begun = control_.begin(at, !locks);
   if (begun && locks && locks->id) begun = txn_->take_locks(*std::exchange(locks, std::nullopt));
+  if (begun && !at && !means_the_same(request, written_for)) return std::unexpected(outdated_statement());
   if (begun && gates != nullptr && !gates->empty()) begun = close_gates(*gates);
   if (begun && locks_scans) txn_->reader().lock_scans();
   const ChangeCounters::Values before = counters_.values();
@@ -122,8 +125,10 @@ Executed StatementRunner::run_nested(const Request& request, Delivery& delivery)
 Executed StatementRunner::run_in_block(const Request& request, Delivery& delivery) {
   const AttemptScope scope{watcher_};
   RetryBudget budget{settings_.options.attempts_max, txn_ ? txn_->locked_keys() : 0};
+  const auto written_for = txn_.present_schema();
   for (bool is_retry = false;;) {
     if (auto begun = block_.begin_statement(); !begun) return std::unexpected(begun.error());
+    if (!block_.as_of() && !means_the_same(request, written_for)) return std::unexpected(outdated_statement());
     auto result = run_logged(request, delivery, is_retry);
     if (result) return result;
     const Error& why = result.error().error;
@@ -138,9 +143,7 @@ Executed StatementRunner::run_in_block(const Request& request, Delivery& deliver
     if (txn_.is_lost()) block_.close();
     if (!is_unseen) block_.log().give_up();  // the client learns of the failure, or has some rows
     if (!restarts) return result;
-    const auto before = installed_schema();
     if (auto restarted = restart(result.error()); !restarted) return std::unexpected(restarted.error());
-    if (!means_the_same(request.sql, before)) return block_.close(), result;
   }
 }
 
@@ -198,7 +201,9 @@ SqlResult<void> StatementRunner::replay(env::HeldLocks locks) {
   auto done = block_.begin_statement();
   if (done && locks.id) done = with_sqlstate(txn_->take_locks(std::move(locks)));
   if (!done) return done;
-  if (!std::ranges::all_of(entries, [&](const ReplayLog::Entry& entry) { return means_the_same(entry.sql, before); }))
+  if (!std::ranges::all_of(entries, [&](const ReplayLog::Entry& entry) {
+        return means_the_same({entry.sql, {}, nullptr, entry.options}, before);
+      }))
     return refuse(SqlState::general_error, "the transaction would not come out the same");
   const Restore counters{counters_.values(), block_.log().counters_at_start()};
   const AttemptScope scope{watcher_};

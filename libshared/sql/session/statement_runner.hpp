@@ -36,6 +36,9 @@ class StatementRunner : private SessionContext {
     return is_retryable(error) && (error.code != Code::deadlock || !settings_.options.tells_deadlocks);
   }
 
+  /// False: the statement was translated for `before`, and would mean something else now (outdated_statement.hpp).
+  bool means_the_same(const Request& request, const std::shared_ptr<const Schema>& before) const;
+
   /// `watcher` must outlive the last statement.
   void watch_attempts(AttemptWatcher& watcher) { watcher_ = &watcher; }
   /// nullptr: there is none.
@@ -43,7 +46,8 @@ class StatementRunner : private SessionContext {
 
  private:
   SqlResult<Outcome> run_and_commit(const Request& request, Delivery& delivery, const env::Past& at,
-                                    std::optional<env::HeldLocks>& locks, bool locks_scans, std::set<uint64_t>* gates);
+                                    std::optional<env::HeldLocks>& locks, bool locks_scans, std::set<uint64_t>* gates,
+                                    const std::shared_ptr<const Schema>& written_for);
   Result<void> close_gates(const std::set<uint64_t>& tables);
   Executed run_in_block(const Request& request, Delivery& delivery);
   Executed run_logged(const Request& request, Delivery& delivery, bool is_retry);
@@ -52,7 +56,6 @@ class StatementRunner : private SessionContext {
   SqlResult<void> replay(env::HeldLocks locks);
   SqlResult<void> replay(const ReplayLog::Entry& entry);
   bool is_query(const Request& request) const;
-  bool means_the_same(std::string_view sql, const std::shared_ptr<const Schema>& before) const;
   std::shared_ptr<const Schema> installed_schema() const { return work_.schema(); }
   bool checks_unique_now() const { return settings_.options.unique_check == UniqueCheck::at_statement; }
 

@@ -5,6 +5,7 @@
 
 #include <span>
 #include <string>
+#include <utility>
 
 #include "pg/routine/library.hpp"
 #include "sql/parse/statement.hpp"
@@ -221,3 +222,56 @@ TEST_CASE("open sessions follow changes of the schema in PostgreSQL's dialect") 
   for (const bool by_themselves : {false, true}) compare_with_new_clients(history, Dialect::postgresql, by_themselves);
 }
 // NOLINTEND(bugprone-suspicious-missing-comma)
+
+TEST_CASE("a temporary view follows the columns that another session renames") {
+  Talk first, second{first};
+  REQUIRE(does(first,
+               "CREATE TABLE p (k int, a text, b int) PARTITION BY LIST (k); CREATE TABLE p1 PARTITION OF p DEFAULT;"
+               "INSERT INTO p VALUES (1, 'x', 2)"));
+  REQUIRE(does(second, "CREATE TEMP VIEW part AS SELECT a, b FROM p1; CREATE TEMP VIEW whole AS SELECT * FROM p"));
+  REQUIRE(does(first, "ALTER TABLE p RENAME a TO c; ALTER TABLE p RENAME b TO a"));
+  CHECK(rows(second, "BEGIN READ ONLY; SELECT a, b / 2 FROM part; ROLLBACK") == "x|1");
+  CHECK(rows(second, "SELECT a, b / 2 FROM part") == "x|1");
+  CHECK(rows(second, "SELECT a, b FROM whole") == "x|2");
+}
+
+TEST_CASE("K13: a statement is translated again if the schema changes before it has had an effect") {
+  Talk first, second{first};
+  REQUIRE(
+      does(first,
+           "CREATE TABLE p (k int PRIMARY KEY, z int) PARTITION BY LIST (k); CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1);"
+           "CREATE TABLE t (k int PRIMARY KEY, z int); INSERT INTO p VALUES (1, 1); INSERT INTO t VALUES (1, 1)"));
+  const auto during = [&](std::string_view change, std::string_view statement) {
+    bool is_first = true;
+    first.memory.kv.on_request = [&](const char*) -> Result<void> {
+      if (std::exchange(is_first, false)) CHECK(does(first, change));
+      return {};
+    };
+    const std::string said = rows(second, statement);
+    first.memory.kv.on_request = nullptr;
+    CHECK_FALSE(is_first);
+    return said;
+  };
+  const std::string_view retype = "ALTER TABLE t ALTER z TYPE numeric USING z + 0.5";
+  SUBCASE("a partition is detached") {
+    CHECK(during("ALTER TABLE p DETACH PARTITION p1", "UPDATE p1 AS x SET z = z + 10 RETURNING z") == "11");
+    CHECK(rows(first, "SELECT z FROM p1") == "11");
+  }
+  SUBCASE("a column gets another type") {
+    CHECK(during(retype, "UPDATE t SET z = z / 2").empty());
+    CHECK(rows(first, "SELECT z = 0.75 FROM t") == "t");
+  }
+  SUBCASE("a result gets another type") { CHECK(during(retype, "UPDATE t SET z = z / 2 RETURNING z").starts_with("0.75")); }
+  SUBCASE("a prepared statement's result gets another type") {
+    REQUIRE_FALSE(second.ask(parse("", "UPDATE t SET z = z / 2 RETURNING z") + bound("", "")).contains("E "));
+    REQUIRE(does(first, retype));
+    CHECK(second.ask(execute("") + sync_point()).contains("E 40001"));
+    CHECK(rows(first, "SELECT z = 1.5 FROM t") == "t");
+  }
+  SUBCASE("between Bind and Execute") {
+    REQUIRE_FALSE(second.ask(parse("", "UPDATE t SET z = z / 2") + bound("", "")).contains("E "));
+    REQUIRE(does(first, retype));
+    CHECK(second.ask(execute("") + sync_point()).contains("C UPDATE 1"));
+    CHECK(rows(first, "SELECT z = 0.75 FROM t") == "t");
+  }
+}
