@@ -111,10 +111,14 @@ FUZZERS    := $(addprefix $(BUILD)/fuzz-,$(filter-out main,$(patsubst t/fuzz/%.c
 UNIT_DIRS  := $(sort $(patsubst t/unit/%/,%,$(dir $(wildcard t/unit/*/*.cpp))))
 BINS       := $(addprefix $(BIN)/,$(TOOLS)) $(if $(filter build,$(BUILD)),,$(addprefix $(BIN)/,$(notdir $(wildcard scripts/ddb-*))))
 
-.PHONY: all tuned tests check quick lint sim fuzz san install uninstall clean rewrite sqlite newer html dist FORCE
+.PHONY: all demo tuned tests check quick lint sim fuzz san install uninstall clean rewrite sqlite newer html dist FORCE
 .SECONDARY:
 
 all: $(BINS)
+
+# What scripts/demo runs.
+DEMO_TOOLS := ddb-route ddb-node ddb-oracle ddb-split ddb-status ddb-console
+demo: $(addprefix $(BIN)/,$(DEMO_TOOLS))
 
 CHECKERS := $(addprefix $(BUILD)/unit-,$(UNIT_DIRS)) $(BUILD)/sim $(BUILD)/sim-sql $(FUZZERS)
 
@@ -167,13 +171,22 @@ $(call objects,$(uses_cluster:%=t/unit/%)): $(BUILD)/t/unit/cluster.hpp.gch
 $(call objects,$(addprefix t/unit/,$(uses_gateway) sql migrate pg move)): $(BUILD)/t/unit/gateway.hpp.gch
 endif
 
+# No statement runs in these programs, and -Og compiles in two thirds of the time. It must reach no server: of the copies of an inline
+# function, the linker keeps the first, however slow it is.
+$(call objects,libshared/console tools/ddb-console tools/ddb-status): private ALL_CXXFLAGS += $(if $(filter -O2,$(CXXFLAGS)),-Og)
+
 # At -O2, g++ 12 leaves loops of unknown length as they are.
 $(call objects,libshared/batch): private ALL_CXXFLAGS += -ftree-vectorize
 
 $(BUILD)/libddbcore.a: $(call layers,$(CORE_DIRS))
 	$(Q)rm -f $@ && $(AR) rcs $@ $^
 
-$(BUILD)/libddb.a: $(call layers,$(SHELL_DIRS))
+# The demo need not wait for these layers, so they have an archive of their own.
+EXTRA_DIRS := migrate bucket sqlite move bench
+$(BUILD)/libddb.a: $(call layers,$(filter-out $(EXTRA_DIRS),$(SHELL_DIRS)))
+	$(Q)rm -f $@ && $(AR) rcs $@ $^
+
+$(BUILD)/libddbextra.a: $(call layers,$(EXTRA_DIRS))
 	$(Q)rm -f $@ && $(AR) rcs $@ $^
 
 # For --version. The file changes only when the commit does.
@@ -181,10 +194,11 @@ $(BUILD)/commit.cpp: FORCE
 	$(Q)echo "extern \"C\" const char* ddb_commit() { return \"$$(git --git-dir=.git describe --always --dirty --exclude='*' 2>/dev/null || echo unknown)\"; }" >$@.new
 	$(Q)if cmp -s $@.new $@; then rm $@.new; else mv $@.new $@; fi
 
+EXTRA := $(BUILD)/libddbextra.a
 IN_PROGRAMS := $(call objects,tools/fmt) $(BUILD)/commit.o $(BUILD)/libddb.a $(BUILD)/libddbcore.a
 
 define tool_rule
-$(BIN)/$(1): $$(call objects,tools/$(1)) $$(IN_PROGRAMS)
+$(BIN)/$(1): $$(call objects,tools/$(1)) $(if $(filter $(1),$(DEMO_TOOLS)),,$$(EXTRA)) $$(IN_PROGRAMS)
 	@mkdir -p $$(@D)
 	$$(call say,LINK,$$@) $$(CXX) $$(ALL_CXXFLAGS) -o $$@ $$(filter-out %.ld,$$^) $$(addprefix -T ,$$(filter %.ld,$$^)) $$(PROGRAM_LIBS)
 endef
@@ -292,11 +306,11 @@ $(BUILD)/sim: $(call objects,t/sim) $(BUILD)/libddbcore.a
 	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -o $@ $^ $(LIBS)
 
 # One program per decoder: with t/fuzz/main.cpp for a driver, or, by clang, libFuzzer instead of it.
-$(BUILD)/fuzz-%: $(BUILD)/t/fuzz/%.o $(BUILD)/t/fuzz/main.o $(BUILD)/libddb.a $(BUILD)/libddbcore.a
+$(BUILD)/fuzz-%: $(BUILD)/t/fuzz/%.o $(BUILD)/t/fuzz/main.o $(EXTRA) $(BUILD)/libddb.a $(BUILD)/libddbcore.a
 	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -o $@ $^ $(LIBS)
 
 # The same with SQL gateways.
-$(BUILD)/sim-sql: $(call objects,t/sim t/sim-sql) $(BUILD)/libddb.a $(BUILD)/libddbcore.a
+$(BUILD)/sim-sql: $(call objects,t/sim t/sim-sql) $(EXTRA) $(BUILD)/libddb.a $(BUILD)/libddbcore.a
 	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -o $@ $^ $(LIBS)
 
 sim: $(BUILD)/sim
@@ -383,7 +397,7 @@ MULTI_CALL := changes console dump migrate split sqlite status
 $(BUILD)/tools/ddb-%.renamed: $(BUILD)/tools/ddb-%.o
 	$(Q)objcopy --redefine-sym main=$(firstword $(subst ., ,$*))_main $< $@
 
-$(BUILD)/multi-call: $(patsubst %.o,%.renamed,$(call objects,$(MULTI_CALL:%=tools/ddb-%))) $(call objects,tools/multi-call) $(IN_PROGRAMS)
+$(BUILD)/multi-call: $(patsubst %.o,%.renamed,$(call objects,$(MULTI_CALL:%=tools/ddb-%))) $(call objects,tools/multi-call) $(EXTRA) $(IN_PROGRAMS)
 	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -s -o $@ $^ $(PROGRAM_LIBS)
 
 # One relocatable archive, in build/, with the libraries that the programs load. The servers keep their symbols.

@@ -53,6 +53,11 @@ test_expect_success 'its SQLite is a current one' '
 . "$top/t/lib/tutorial.sh"
 test_expect_success 'the tutorial does what it says' 'tutorial_holds "$ddb" share/man/man7'
 
+test_expect_success 'the demo runs in it, without a build' '
+	sh "$ddb/scripts/demo" -p "$(cluster_free_base)" demo >shown; status=$? && cat shown && ddb-down demo && test $status = 0 &&
+	grep "^== All replicas have applied the same" shown && ! grep Building shown
+'
+
 test_expect_success 'it has the manual as HTML, and the links of its README lead there' '
 	test -s "$ddb/share/doc/ddb/html/index.html" && readme_links_hold "$ddb"
 '

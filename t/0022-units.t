@@ -1,5 +1,5 @@
 #!/bin/sh
-# scripts/compile-units: which units an edit, a new file and a deleted one make stale.
+# scripts/compile-units: which units an edit, a new file and a deleted one make stale. scripts/build: how far a build is.
 . t/lib/tap.sh
 
 # rewritten [SINGLY]: prints the units that the script writes, then dates all files as a finished build would.
@@ -41,6 +41,19 @@ test_expect_success 'all files can be compiled singly, or none' '
 	rewritten all && test "$(sort -u objects | wc -l)" = 11 &&
 	touch libshared/sql/read/a.cpp && rewritten none && test "$(wc -l <objects)" = 5 &&
 	test_expect_code 64 compile-units out some
+'
+
+test_expect_success 'a build counts the units that it has to compile, and fails when make does' '
+	mkdir counted && sed -n "/^say =/p" "$top/Makefile" >counted/Makefile &&
+	printf "%s\n\t%s\n" "%.o:" "\$(call say,CXX,\$@) touch \$@" "broken: a.o" "@echo linking && false" >>counted/Makefile && touch counted/b.o &&
+	(cd counted && MAKEFLAGS= MAKELEVEL= "$top/scripts/build" a.o b.o c.o) >said && test "$(grep -o "^[0-9]* of [0-9]*" said | xargs)" = "1 of 2 2 of 2" &&
+	(cd counted && test_expect_code 2 "$top/scripts/build" broken) >said && grep -x linking said
+'
+
+test_expect_success 'the demo compiles only a part of what make does, into the same objects' '
+	for goal in demo all; do make -C "$top" --dry-run BUILD="$trash/fresh" $goal | grep -o " -c -o [^ ]*" | sort >$goal.objects || return; done &&
+	grep ddb-route demo.objects && ! grep -E "bench|move|bucket|migrate|sqlite" demo.objects &&
+	comm -23 demo.objects all.objects >own && test_cmp /dev/null own
 '
 
 test_done
