@@ -66,8 +66,8 @@ Tag Dispatcher::perform(Statement& statement, std::span<const sql::Parameter> pa
 }
 
 Tag Dispatcher::perform_for_client(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
-  const bool has_plan = statement.is_translation && statement.is_sql() &&
-                        (statement.kind == sql::StatementKind::select || changes_rows(statement));
+  const bool has_plan =
+      statement.is_translation && statement.is_sql() && (statement.kind == sql::StatementKind::select || changes_rows(statement));
   if (!has_plan && !std::holds_alternative<DoCommand>(statement.command)) return perform(statement, parameters, rows, alone);
   const bool own = alone && !transaction.is_open();
   const Effects::Mark before = transaction.effects().mark();
