@@ -10,6 +10,49 @@ for page in "$top"/man/*.[1-8]; do
 	'
 done
 
+# bad_page NAME: writes a page with the lines of the input, and its faults into NAME.faults.
+bad_page() {
+	{ printf '.Dd January 1, 2000\n.Dt X 1\n.Os\n.Sh NAME\n.Nm x\n.Nd y\n.Sh DESCRIPTION\n' && cat; } >"$1" && manual_faults "$1" >"$1.faults" && cat "$1.faults"
+}
+
+# table ROW...: its first two columns are 4 wide, and 4 apart. The second row is line 10 of a bad page.
+table() { echo '.Bl -column abcd abcd' && printf '.It %s\n' 'a Ta b Ta c' "$@" && echo .El; }
+
+# example COLUMNS: a literal block whose line ends in that column.
+example() { printf '.Bd -literal\n%s\n.Ed\n' "$(printf "%0$(($1 - 5))d" 0)"; }
+
+if command -v man >/dev/null && command -v groff >/dev/null; then
+	for page in "$top"/man/*.[1-8]; do
+		test_expect_success "$(basename "$page") fits a terminal of 80 columns" '
+			manual_faults "$page" >faults && test_cmp /dev/null faults
+		'
+	done
+
+	test_expect_success 'a page that just fits has no fault' '
+		{ example 80 && table "abcdef Ta Sy abcd Ta c" "\"a Ta b\" Ta \\& Ta c"; } | bad_page good && test_cmp /dev/null good.faults
+	'
+
+	test_expect_success 'a warning of groff would be noticed' '
+		echo "\\*[unknown]" | bad_page string && grep -q "by man: .*warning: .*unknown" string.faults &&
+		printf "%090d\n" 0 | bad_page word && grep -q "by man: .*break line" word.faults
+	'
+
+	test_expect_success 'a line of 81 columns would be noticed, by man and by mandoc' '
+		example 81 | bad_page long && grep -q "by man: longer than 80" long.faults && grep -q "by mandoc: longer than 80" long.faults
+	'
+
+	test_expect_success 'cells that touch would be noticed' '
+		table "a Ta abcdefghij Ta c" | bad_page touch && grep -q "by man: line 10: a cell touches" touch.faults &&
+		table "abcdefg Ta b Ta c" | bad_page close && test "$(grep -c "line 10: a cell touches" close.faults)" = 2
+	'
+
+	test_expect_success 'a cell that jumps a column would be noticed' '
+		table "abcdefghij Ta b" | bad_page jump && grep -q "by man: line 10: a cell is not in its column" jump.faults
+	'
+else
+	test_skip 'the pages fit a terminal of 80 columns' 'no man with groff'
+fi
+
 # The pages that describe the options of a program.
 pages_of() {
 	echo "$1.1"
