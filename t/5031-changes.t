@@ -136,7 +136,7 @@ if command -v kcat >/dev/null && command -v jq >/dev/null; then
 	test_expect_success "the page's commands for Kafka and jq keep the order of changes" '
 		mkfifo idle && { kcat -P -b "127.0.0.1:$cluster_base" -X test.mock.num.brokers=1 -t idle <idle 2>broker.err & echo $! >broker.pid; } && exec 7>idle &&
 		test_within 10 grep -q "replaced with 127" broker.err && broker=$(sed -n "s/.*replaced with //p" broker.err) &&
-		kafka=$(sed -n "s/.*--exec .\(kcat .*\).\$/\1/p" "$top/man/ddb-changes.1" | sed "s/-b broker/-b $broker/") &&
+		kafka=$(sed -n "/--exec .e\$/ { n; s/^ *.\(kcat .*\).\$/\1/p; }" "$top/man/ddb-changes.1" | sed "s/-b broker/-b $broker/") &&
 		for n in 1 2 3 4; do sql "UPDATE item SET data = $n WHERE id = 3" && ddb-changes --once --cursor steps --exec "$kafka" || return; done &&
 		kcat -C -b "$broker" -t shop -e -q | jq -c "select(.op == \"update\") | .row.data" >told && seq 4 | test_cmp - told &&
 		exec 7>&- && wait "$(cat broker.pid)" && rm broker.pid

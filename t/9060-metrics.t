@@ -104,7 +104,7 @@ test_expect_success 'rules and dashboard use only these, and the page names ever
 	cat "$monitoring"/* | grep -oE "\\<(ddb|process)_[a-z_]+" | sed -E "s/_(bucket|count|sum)\$//" | sort -u | comm -13 known - >unknown &&
 	test_cmp /dev/null unknown &&
 	sed -n "s/.*- alert: //p" "$monitoring/alerts.yml" | sort >alerts &&
-	sed -n "s/^[.]It \\(Ddb[A-Za-z]*\\) .*/\\1/p" "$top/man/ddb-metrics.7" | sort | test_cmp alerts -
+	sed -n "s/^[.]It \\(Ddb[A-Za-z]*\\)\$/\\1/p" "$top/man/ddb-metrics.7" | sort | test_cmp alerts -
 '
 
 # sum KIND SERIES: over three servers.

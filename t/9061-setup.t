@@ -12,9 +12,13 @@ test_seconds=900
 bucket_host=10.0.0.254
 manual_blocks ddb-deploy.7 DESCRIPTION
 
+# commands FILE...: those blocks, with continued lines joined.
+commands() {
+	perl -pe 's/\\\n//; s/&&\n/&& /' "$@"
+}
 # page NUMBER: runs that block with this test's credentials, up to its first failure.
 page() {
-	eval "$(sed '/^export AWS/d' "part-$1" | sed '$!s/$/ \&\&/')"
+	eval "$(commands "part-$1" | sed '/^export AWS/d' | sed '$!s/$/ \&\&/')"
 }
 sql() {
 	psql -XAtq -v ON_ERROR_STOP=1 "$DDB_PG" -c "$1"
@@ -69,7 +73,7 @@ test_set_up 'the commands of the page' '
 '
 
 test_expect_success 'at most twelve commands lead to a cluster with backups' '
-	test "$(cat part-1 part-2 | sed "s/&&/\n/g" | wc -l)" -le 12 &&
+	test "$(commands part-1 part-2 | sed "s/&&/\n/g" | wc -l)" -le 12 &&
 	grep "starts when these are too: 10.0.0.3$" said && grep "database  postgresql://admin@10.0.0.1:5432," said && grep https://10.0.0.3:7100 said &&
 	page 3 && sql "CREATE TABLE t (id int PRIMARY KEY)"
 '
