@@ -158,13 +158,22 @@ def run_steps(page, steps):
 
 def administer(statement):
     command = [*PSQL, "--no-align", "--tuples-only", "--command", statement]
-    return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout.splitlines()
+    return subprocess.run(command, check=True, capture_output=True, text=True).stdout.splitlines()
 
 
-def drop_statements():
-    """A DROP for each thing that outlives a database. Databases sort before the roles that may own them."""
-    databases = "SELECT 'DROP DATABASE ' || quote_ident(datname) || ' WITH (FORCE)' FROM pg_database"
-    return set(administer(f"{databases} UNION ALL SELECT 'DROP ROLE ' || quote_ident(rolname) FROM pg_roles"))
+def cluster_objects():
+    """The kind and name of each thing that outlives a database. Databases sort before the roles that may own them."""
+    rows = administer("SELECT 'DATABASE', datname FROM pg_database UNION ALL SELECT 'ROLE', rolname FROM pg_roles")
+    return {tuple(row.split("|", 1)) for row in rows}
+
+
+def drop(kind, name):
+    try:
+        administer(f'DROP {kind} "{name}"' + (" WITH (FORCE)" if kind == "DATABASE" else ""))
+    except subprocess.CalledProcessError as error:
+        if "is the main database" not in error.stderr:
+            sys.exit(error.stderr)
+        subprocess.run(["ddb-oracle", "del", "--yes", f"databases/name/{name}"], check=True)  # an alias
 
 
 def check_page(page):
@@ -172,13 +181,13 @@ def check_page(page):
     if not steps:
         print(f"{page.name} has no examples")
         return False
-    before = drop_statements()
+    before = cluster_objects()
     administer(f"CREATE DATABASE {DATABASE}")
     try:
         failures = run_steps(page, steps)
     finally:
-        for statement in sorted(drop_statements() - before):
-            administer(statement)
+        for kind, name in sorted(cluster_objects() - before):
+            drop(kind, name)
     print(f"{page.name}: {failures} of {len(steps)} statements differ")
     return failures == 0
 
