@@ -18,7 +18,7 @@ bad_page() {
 # table ROW...: its first two columns are 4 wide, and 4 apart. The second row is line 10 of a bad page.
 table() { echo '.Bl -column abcd abcd' && printf '.It %s\n' 'a Ta b Ta c' "$@" && echo .El; }
 
-# example COLUMNS: a literal block whose line ends in that column.
+# example COLUMNS: a literal block whose line ends in that column, by mandoc.
 example() { printf '.Bd -literal\n%s\n.Ed\n' "$(printf "%0$(($1 - 5))d" 0)"; }
 
 if command -v man >/dev/null && command -v groff >/dev/null; then
@@ -29,7 +29,7 @@ if command -v man >/dev/null && command -v groff >/dev/null; then
 	done
 
 	test_expect_success 'a page that just fits has no fault' '
-		{ example 80 && table "abcdef Ta Sy abcd Ta c" "\"a Ta b\" Ta \\& Ta c"; } | bad_page good && test_cmp /dev/null good.faults
+		{ example 78 && table "abcdef Ta Sy abcd Ta c" "\"a Ta b\" Ta \\& Ta c"; } | bad_page good && test_cmp /dev/null good.faults
 	'
 
 	test_expect_success 'a warning of groff would be noticed' '
@@ -38,7 +38,11 @@ if command -v man >/dev/null && command -v groff >/dev/null; then
 	'
 
 	test_expect_success 'a line of 81 columns would be noticed, by man and by mandoc' '
-		example 81 | bad_page long && grep -q "by man: longer than 80" long.faults && grep -q "by mandoc: longer than 80" long.faults
+		example 81 | bad_page long && grep -q "by man: longer than 80" long.faults && grep -q "by mandoc: longer than 78" long.faults
+	'
+
+	test_expect_success 'so would one that fits only the margin of groff 1.22' '
+		example 79 | bad_page margin && grep -q "by mandoc: longer than 78" margin.faults
 	'
 
 	test_expect_success 'cells that touch would be noticed' '

@@ -40,8 +40,10 @@ manual_probes() {
 
 manual_faults() {
 	for manual_by in man mandoc; do
+		# groff 1.23 indents by two more columns than 1.22 and mandoc. With this limit, a page that passes with one groff fits with the other.
+		[ $manual_by = man ] && manual_columns=80 || manual_columns=78
 		{
-			manual_show $manual_by <"$1" | perl -CS -lne 'print "longer than 80 columns: $_" if length > 80'
+			manual_show $manual_by <"$1" | perl -CS -slne 'print "longer than $most columns: $_" if length > $most' -- -most=$manual_columns
 			# The page itself has given the warnings of its tables.
 			! grep -q '^[.]Bl .*-column' "$1" || manual_probes "$1" | manual_show $manual_by 2>/dev/null | perl -CS -lne '
 				my ($before, $line) = /^(.*)@(\d+)$/ or next;
