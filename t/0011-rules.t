@@ -76,10 +76,26 @@ test_expect_success 'the tests that notice dropped rules are there' '
 	test_cmp /dev/null missing
 '
 
-test_expect_success 'the map names every room, in the order of the Makefile' '
+# The lines of the map's section on rooms.
+map_of_rooms() {
+	sed -n '/^## Rooms/,/^## Rules/p' "$top/libshared/README.md"
+}
+
+test_expect_success 'the map names every room once, and marks the cores' '
 	sed -nE "s/^(CORE|SHELL)_DIRS *:= *//p" "$top/Makefile" | tr " " "\n" >rooms &&
-	sed -n "/^## Rooms/,/^## Rules/s/^| \`\([a-z_/]*\)\` .*/\1/p" "$top/libshared/README.md" >mapped &&
-	test_cmp rooms mapped
+	map_of_rooms | sed -n "s/^| \`\([a-z_/]*\)\` .*/\1/p" | sort >mapped &&
+	sort rooms | test_cmp - mapped &&
+	map_of_rooms | sed -n "s/^| \`\([a-z_/]*\)\` (core) .*/\1/p" | sort >marked &&
+	sed -n "s/^CORE_DIRS *:= *//p" "$top/Makefile" | tr " " "\n" | sort | test_cmp - marked
+'
+
+test_expect_success 'the list of layers and each table of the map are in the order of the Makefile' '
+	map_of_rooms | sed -nE "s/^    +(cores: *|shells: *)?//p" | tr " " "\n" >listed &&
+	sed "s,/.*,/*," rooms | uniq | test_cmp - listed &&
+	map_of_rooms | awk -F "\`" "NR == FNR { place[\$0] = NR; next }
+		!/^[|] \`/ { last = 0; next }
+		{ if (place[\$2] <= last) print \$2; last = place[\$2] }" rooms - >misplaced &&
+	test_cmp /dev/null misplaced
 '
 
 test_expect_success 'files that the map and the rules name are there' '
