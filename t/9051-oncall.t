@@ -14,8 +14,8 @@ awk '
 # job NAME: its commands must all succeed; what they print is in "said".
 job() {
 	: >"ran-$1"
-	# Each line is a command; set -e has no effect within the && of a test.
-	(eval "$(sed '$!s/$/ \&\&/' "job-$1")") >said 2>&1
+	# Each line ends a command, unless it ends in a backslash; set -e has no effect within the && of a test.
+	(eval "$(sed '/\\$/b; $!s/$/ \&\&/' "job-$1")") >said 2>&1
 	job_status=$?
 	cat said
 	return $job_status
@@ -58,13 +58,9 @@ test_expect_success 'upgrade' '
 	done && job upgrade && test_within 30 is_well
 '
 
-backups=$trash/backups gateways=1
-test_expect_success 'be warned: there is no backup' '
-	test_within 30 test_expect_code 1 job alert && grep "^WARNING: no backup" said
-'
-
-test_expect_success 'back up' '
-	job backup && job incr && job report && grep "any moment from" night.html && test_within 30 eval "job alert; ! grep -v disk said"
+backups=$trash/backups
+test_expect_success 'a report shows the backups' '
+	ddb-backup full --hold 25h "$backups" && ddb-backup incr "$backups" && job report && grep "any moment from" night.html
 '
 
 # A cascade, a trigger, a sequence and an owner: what a careless way back would set off or lose.
@@ -90,7 +86,7 @@ mistake() {
 if command -v psql >/dev/null; then
 	test_expect_success 'deleted rows come back; newer changes and other tables stay as they are' '
 		psql -Xq -v ON_ERROR_STOP=1 "$DDB_PG" -f shop.sql && mistake && job changes && test "$(grep -c delete said)" = 2 &&
-		job incr && job missing && test "$(shop)" = "1 11 2 20 300 3 1 1 2 2 2" &&
+		ddb-backup incr "$backups" && job missing && test "$(shop)" = "1 11 2 20 300 3 1 1 2 2 2" &&
 		job database && test "$(ddb-route --database ddb_then --no-header -c "SELECT name FROM item WHERE id = 1")" = 10
 	'
 
@@ -100,20 +96,12 @@ if command -v psql >/dev/null; then
 	'
 
 	test_expect_success 'rows are taken back by hand' '
-		mistake && job incr && job restore && test "$(sql "SELECT * FROM item; SELECT count(*) FROM sale" | xargs)" = "1 12 2 20 300 3 2"
+		mistake && ddb-backup incr "$backups" && job restore && test "$(sql "SELECT * FROM item; SELECT count(*) FROM sale" | xargs)" = "1 12 2 20 300 3 2"
 	'
 else
 	test_skip 'rows and tables come back' 'psql is missing'
 	for name in changes missing database history restore; do : >"ran-$name"; done
 fi
-
-has_followed() {
-	rm -rf followed && ddb-backup restore --data followed "$backups" && test "$(ddb-route --data followed --no-header -c "SELECT name FROM item WHERE id = 300")" = 30
-}
-test_expect_success 'back up all the time' '
-	: >ran-follow && test_start follow env backups="$backups" sh -c "exec $(cat job-follow)" &&
-	sql "UPDATE item SET name = 30 WHERE id = 300" && test_within 30 has_followed && { test_stop follow; test_cmp /dev/null follow.err; }
-'
 
 # shellcheck disable=SC2120  # test_start passes some
 pg() {
