@@ -25,13 +25,14 @@ tutorial_holds() {
 }
 
 # session_holds DIR COUNT: runs each line after `$ ` of the file "session" in one shell, in DIR, and compares what it prints. There must be
-# more than COUNT. The test's directory stands for /tmp.
+# more than COUNT. A backslash at the end of a line continues the command. The test's directory stands for /tmp.
 session_holds() {
 	sed "s|/tmp/|$trash/|g" session >expected
 	awk -v quote="'" '
 		/^\$ / {
-			command = substr($0, 3)
 			shown = $0
+			while (shown ~ /\\$/ && (getline line) > 0) shown = shown "\n" line
+			command = substr(shown, 3)
 			gsub(quote, quote "\\" quote quote, shown)
 			print "status=$?; printf \"%s\\n\" " quote shown quote "; (exit $status)"  # for a command that asks for $?
 			print command
