@@ -406,7 +406,7 @@ class Diagnosis {
   }
 
   void last_backup() {
-    constexpr const char* remedy = "ddb-backup full DIR, and see why cron did not: ddb-oncall(7)";
+    constexpr const char* remedy = "ddb-backup full DIR, and see why cron did not: ddb-cron(7)";
     if (!health_.backup) {
       if (limits_.backup_age) warn("backup", "no backup is recorded", remedy);
       return;

@@ -62,7 +62,7 @@ void try_steps(Connection& scratch, std::span<const Step> steps, std::vector<Fin
     const auto error = refusal_of([&] { scratch.run(step.sql); });
     // Roles belong to the whole cluster, so only copy creates them. A sample lacks the parents of its rows.
     if (!error || (step.names_roles && error->detail == "42704") || error->detail == "23503") continue;
-    findings.push_back(failing(step.sql, *error, "change or drop it in PostgreSQL; ddb-pg-schema(7) lists what works"));
+    findings.push_back(failing(step.sql, *error, "change or drop it in PostgreSQL; ddb-pg-schema(7) lists what ddb refuses"));
   }
 }
 
@@ -112,7 +112,7 @@ void try_statements(Connection postgres, Connection scratch, const std::vector<s
       findings.push_back(
           {"note", headline(sql), "was not tried: " + invalid->message, "give it with its constants in --statements"});
     } else if (const auto error = refusal_of([&] { types = scratch.describe(sql); })) {
-      findings.push_back(failing(sql, *error, "rewrite it; ddb-pg-queries(7) lists what works"));
+      findings.push_back(failing(sql, *error, "rewrite it; ddb-pg-queries(7) lists what ddb refuses"));
     }
     for (size_t i = 0; i < std::min(expected.size(), types.size()); ++i) {
       if (types[i] == expected[i] || pg::type_of(expected[i]).oid != expected[i]) continue;  // other types have no fixed oid

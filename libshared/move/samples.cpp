@@ -121,7 +121,7 @@ void try_writes(const Table& table, Connection& postgres, Connection& scratch, s
     scratch.run("ROLLBACK");
     if (!error || !shows_gap(*error) || (last && last->message == error->message)) return;
     findings.push_back({"fails", fmt::format("{} {}", verb, table.name), error->message,
-                        "change the table's trigger, default or constraint; ddb-pg-schema(7) lists what works"});
+                        "change the table's trigger, default or constraint; ddb-pg-schema(7) lists what ddb refuses"});
     last = std::move(error);
   };
   attempt("INSERT INTO", [&] { scratch.run(writes.insert); });

@@ -194,7 +194,7 @@ std::vector<std::pair<std::string, std::string>> facts_of(const ClusterHealth& h
 }
 
 std::string backup_fact(const ClusterHealth& health) {
-  if (!health.backup) return "none is recorded: see ddb-oncall(7)";
+  if (!health.backup) return "none is recorded: see ddb-cron(7)";
   const auto& [at, kind, bytes, is_suspect] = *health.backup;
   if (kind == "none") return "none can be restored: a file is missing";
   return fmt::format(
