@@ -95,7 +95,11 @@ Tag Executor::run_sql(const Statement& statement, std::span<const sql::Parameter
     if (auto begun = transaction_.begin_implicit(); !begun) return std::unexpected(begun.error());
   }
   const bool own = !transaction_.is_open() && !connection_->is_running();
-  return own ? run_alone(statement, parameters, rows) : run_in_transaction(statement, parameters, rows);
+  if (!own) return run_in_transaction(statement, parameters, rows);
+  // The client's encoding may lack a character of RETURNING, which has to undo the change. So its rows go out before the commit.
+  if (changes_rows(statement) && !statement.written.columns.empty() && !state_.settings.encoding().is_utf8())
+    return atomically(true, [&] { return run_in_transaction(statement, parameters, rows); }, &rows);
+  return run_alone(statement, parameters, rows);
 }
 
 /// A function may turn the statement's transaction into the implicit one (routine/client_host.hpp), which the session does not repeat.
@@ -106,8 +110,12 @@ Tag Executor::run_alone(const Statement& statement, std::span<const sql::Paramet
   const auto written_for = connection_->present_schema();
   Tag tag = run_in_transaction(statement, parameters, rows);
   if (!transaction_.is_open()) {
-    transaction_.effects().end_transaction(tag.has_value());
-    return tag;
+    // A change commits before its rows go out. A client that took their failure for that of the change would repeat it.
+    const auto refusal = !tag && changes_rows(statement) ? rows.take_refusal() : std::nullopt;
+    transaction_.effects().end_transaction(tag || refusal);
+    if (!refusal) return tag;
+    return refuse(SqlState::statement_completion_unknown,
+                  "the change has committed, but its result cannot be sent: " + refusal->error.message, "do not repeat it");
   }
   if (!rows.weak_from_this().expired()) return tag;  // it may have paused, and Sync commits
   if (const auto ended = tag ? transaction_.end_implicit() : SqlResult<void>{}; !ended) tag = std::unexpected(ended.error());

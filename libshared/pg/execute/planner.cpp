@@ -30,12 +30,20 @@ bool writes_only_by_views(const Statement& statement) {
   return !sql::effects_of(s, s.all()).writes;
 }
 
-/// The portal compares only names and declared types, and an expression has none of the latter.
+/// An expression has no declared type, so has_same_columns() does not see that it has changed.
 bool has_same_result_types(const Statement& before, const Statement& now) {
   const auto same = [](const NamedKind& a, const NamedKind& b) {
     return a.kind.type == b.kind.type || a.kind.type == oid::unknown || b.kind.type == oid::unknown;
   };
   return std::ranges::equal(before.written.columns, now.written.columns, same);
+}
+
+/// Both are described. The portal compares their columns too, but a change that is alone has committed by then.
+bool has_same_columns(const Statement& before, const Statement& now) {
+  const auto same = [](const sql::ColumnInfo& a, const sql::ColumnInfo& b) {
+    return a.name == b.name && a.declared_type == b.declared_type;
+  };
+  return !before.columns || before.columns->empty() || !now.columns || std::ranges::equal(*before.columns, *now.columns, same);
 }
 
 }  // namespace
@@ -76,8 +84,12 @@ SqlResult<void> Planner::look_for(std::string_view text) {
   if (!connection_.is_open() || transaction_.has_failed()) return {};
   if (!transaction_.is_open() && !connection_->is_running()) (void)connection_.follow_settings();
   if (const auto known = connection_->look_for(text); !known) return std::unexpected(sql::to_sql_error(known.error()));
-  return connection_->is_running() ? SqlResult<void>{}
-                                   : follow_renamed_columns(schemas_, connection_.session(), state_.settings.zone());
+  return follow_renames(text);
+}
+
+SqlResult<void> Planner::follow_renames(std::string_view text) {
+  if (connection_->is_running()) return {};
+  return follow_renamed_columns(schemas_, connection_.session(), state_.settings.zone(), text);
 }
 
 SqlResult<std::shared_ptr<Statement>> Planner::read(std::string_view text, std::span<const uint32_t> parameter_types) {
@@ -92,9 +104,13 @@ SqlResult<std::shared_ptr<Statement>> Planner::read(std::string_view text, std::
 SqlResult<std::shared_ptr<Statement>> Planner::read_again(const Statement& statement) {
   auto made = read(statement.text, statement.parameter_types);
   if (!made) return made;
-  const bool breaks_description = statement.columns && !has_same_result_types(statement, **made);
-  if (!(*made)->is_sql() || breaks_description) return std::unexpected(sql::outdated_statement());
-  if (auto runs = may_run(**made); !runs) return std::unexpected(runs.error());
+  Statement& again = **made;
+  if (!again.is_sql()) return std::unexpected(sql::outdated_statement());
+  if (auto runs = may_run(again); !runs) return std::unexpected(runs.error());
+  if (!statement.columns) return made;
+  if (auto described = describe(again); !described) return std::unexpected(described.error());
+  if (!has_same_result_types(statement, again) || !has_same_columns(statement, again))
+    return std::unexpected(sql::outdated_statement());
   return made;
 }
 
@@ -255,7 +271,7 @@ SqlResult<std::shared_ptr<Statement>> Planner::statement_to_run(const std::strin
   // The client goes on sending and expecting the types that it was told.
   if (again && (*again)->parameter_types != kept->parameter_types) again = planned(kept->text, kept->parameter_types);
   if (!again) return again;
-  if (!kept->types.empty() && !has_same_result_types(*kept, **again))
+  if ((!kept->types.empty() && !has_same_result_types(*kept, **again)) || !has_same_columns(*kept, **again))
     return sql::refuse(Error{SqlState::feature_not_supported, "cached plan must not change result type"}.with(Cause::stale_plan));
   (*again)->columns = kept->columns, (*again)->types = kept->types;
   return **found = *std::move(again);

@@ -29,13 +29,15 @@ class Planner {
   /// Reads the INSERT that fills a table from a client's query. ddb.strict applies, but the table's schema needs no USAGE.
   SqlResult<std::shared_ptr<Statement>> read_filling(std::string_view text);
   /// Learns of a definition that another gateway has just committed, if the text may concern it.
-  /// Temporary views follow renamed columns.
+  /// It includes follow_renames().
   SqlResult<void> look_for(std::string_view text);
+  /// Has temporary views follow renamed columns, before the statement `text` is read. The session must be open.
+  SqlResult<void> follow_renames(std::string_view text);
   /// `parameter_types`: as far as the client has declared them.
   SqlResult<std::shared_ptr<Statement>> read(std::string_view text, std::span<const uint32_t> parameter_types = {});
   /// Of a function, which gives the schema and its variables.
   SqlResult<std::shared_ptr<Statement>> read(Reading reading);
-  /// A client's query or change for the present schema. 40001: it was described, and returns other types now.
+  /// A client's query or change for the present schema. 40001: it was described, and returns other columns now.
   SqlResult<std::shared_ptr<Statement>> read_again(const Statement& statement);
   /// The query of DECLARE or COPY. It begins at `offset` of the whole statement, where its errors have their place.
   SqlResult<std::shared_ptr<Statement>> inner_query(const std::string& query, size_t offset);

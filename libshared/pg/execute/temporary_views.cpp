@@ -1,5 +1,6 @@
 #include "pg/execute/temporary_views.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -8,6 +9,8 @@
 #include "pg/translate/binding.hpp"
 #include "pg/translate/printing.hpp"
 #include "pg/translate/view_source.hpp"
+#include "sql/parse/possible_names.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/schema_text/partition_tree.hpp"
 #include "sql/schema_text/view_text.hpp"
@@ -26,6 +29,25 @@ std::string present_column_name(const sql::Reference& use, const sql::Schema& th
   return after != nullptr && after->name != before->name ? after->name : use.part;
 }
 
+/// A use without a column's name is one of whole rows.
+bool has_renamed_column(const sql::Reference& use, const sql::Schema& then, const sql::Schema& now) {
+  const sql::Table* const was = then.find_table(sql::root_of(then, use.object));
+  return use.part.empty() && was != nullptr && std::ranges::any_of(was->columns, [&](const sql::Column& column) {
+           return present_column_name({.object = use.object, .part = column.name}, then, now) != column.name;
+         });
+}
+
+/// One temporary view may read another.
+bool may_use_temporary_view(std::string_view statement, const sql::Schema& schema) {
+  const auto is_view = [&](const sql::PossibleName& possible) {
+    const std::string stored = std::string{sql::temporary_prefix} + possible.name;
+    return std::ranges::any_of(schema.temporary_views,
+                               [&](const auto& view) { return sql::equal_nocase(view.second.name, stored); });
+  };
+  return sql::parse_statement(statement).head.kind != sql::StatementKind::drop &&
+         std::ranges::any_of(sql::possible_names(statement), is_view);
+}
+
 /// Returns the CREATE TEMP VIEW that means in `now` what `create` has meant in `then`; nullopt: it needs no other, or there is none.
 std::optional<std::string> with_present_columns(std::string_view create, const sql::Schema& then, const sql::Schema& now,
                                                 const Zone& zone) {
@@ -36,7 +58,7 @@ std::optional<std::string> with_present_columns(std::string_view create, const s
   for (sql::Reference& use : text->query.references) {
     if (use.kind != sql::Reference::Kind::column && use.kind != sql::Reference::Kind::alias) continue;
     const std::string name = present_column_name(use, then, now);
-    is_renamed |= std::exchange(use.part, name) != name;
+    is_renamed |= std::exchange(use.part, name) != name || has_renamed_column(use, then, now);
   }
   if (!is_renamed) return std::nullopt;
   const std::vector<std::string> callees = callees_of(text->query, now);
@@ -50,7 +72,7 @@ std::optional<std::string> with_present_columns(std::string_view create, const s
 
 }  // namespace
 
-SqlResult<void> follow_renamed_columns(SchemaView& schemas, sql::Session& session, const Zone& zone) {
+SqlResult<void> follow_renamed_columns(SchemaView& schemas, sql::Session& session, const Zone& zone, std::string_view next) {
   for (const auto& [name, script, written_for] : schemas.lagging_views()) {
     sql::StatementSplitter splitter;
     splitter.feed(script);
@@ -66,7 +88,12 @@ SqlResult<void> follow_renamed_columns(SchemaView& schemas, sql::Session& sessio
       schemas.confirm_view(script);
       continue;
     }
-    if (!session.execute("DROP VIEW temp." + sql::quote_name(name))) continue;  // the present role may lack the right
+    if (!session.may_define(*create) || !session.execute("DROP VIEW temp." + sql::quote_name(name))) {
+      if (!may_use_temporary_view(next, *schemas.with_temporaries())) continue;
+      return sql::refuse(Error{SqlState::insufficient_privilege,
+                               "a column of view " + name + " was renamed, and this role may not create the view again",
+                               "use a role with the right TEMPORARY, or drop the view"});
+    }
     statements.front() = *create;
     for (const std::string& statement : statements)
       if (const auto done = session.execute(statement); !done) return schemas.doubt_temporaries(), std::unexpected(done.error());

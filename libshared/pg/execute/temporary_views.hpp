@@ -6,7 +6,7 @@
 
 namespace ddb::pg {
 
-/// Call it between statements. A view that cannot follow stays as it is.
-SqlResult<void> follow_renamed_columns(SchemaView& schemas, sql::Session& session, const Zone& zone);
+/// Call it between statements. 42501: the present role may not replace such a view, and the `next` statement may use it.
+SqlResult<void> follow_renamed_columns(SchemaView& schemas, sql::Session& session, const Zone& zone, std::string_view next);
 
 }  // namespace ddb::pg

@@ -9,6 +9,12 @@
 
 namespace ddb::pg::routines {
 
+std::shared_ptr<const sql::Schema> ClientHost::schema() {
+  if (connection_.is_open() && !transaction_.has_failed())
+    (void)planner_.follow_renames({});  // the routine may have renamed a column
+  return schemas_.with_temporaries();
+}
+
 const std::string& ClientHost::settings() {
   if (std::exchange(version_, state_.settings.version()) != state_.settings.version()) {
     path_and_zone_.clear();

@@ -28,7 +28,7 @@ class ClientHost final : public Host, private ClientHostUses {
  public:
   explicit ClientHost(const ClientHostUses& uses) : ClientHostUses{uses} {}
 
-  std::shared_ptr<const sql::Schema> schema() override { return schemas_.with_temporaries(); }
+  std::shared_ptr<const sql::Schema> schema() override;
   const std::string& settings() override;
   Reading reading(const sql::Schema& schema) override { return planner_.reading_of(schema); }
   SqlResult<std::shared_ptr<Statement>> read(const Reading& reading) override { return planner_.read(reading); }

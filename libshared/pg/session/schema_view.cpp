@@ -152,7 +152,14 @@ void SchemaView::note_temporary(const std::string& table) {
   temporaries_.push_back(std::move(made));
 }
 
+void SchemaView::begin_transaction() {
+  routines_at_begin_ = temporary_routines_;
+  triggers_at_begin_ = temporary_triggers_;
+  view_schemas_at_begin_ = view_schemas_;
+}
+
 void SchemaView::roll_back() {
+  for (const auto& [script, written_for] : view_schemas_at_begin_) view_schemas_[script] = written_for;
   doubt_temporaries();
   edit_temporary_routines() = routines_at_begin_;
   edit_temporary_triggers() = triggers_at_begin_;

@@ -53,7 +53,7 @@ class SchemaView {
   std::vector<sql::SchemaObject>& edit_temporary_routines() { return with_.reset(), temporary_routines_; }
   std::vector<sql::Trigger>& edit_temporary_triggers() { return with_.reset(), temporary_triggers_; }
 
-  void begin_transaction() { routines_at_begin_ = temporary_routines_, triggers_at_begin_ = temporary_triggers_; }
+  void begin_transaction();
   /// The session is not asked about temporary tables while its transaction has failed.
   void set_failed(bool failed) { frozen_ = failed; }
   void roll_back();
@@ -86,7 +86,7 @@ class SchemaView {
   std::shared_ptr<const sql::Schema> partitioned_;  // the same with partitions as tables; nullptr: it has none
 
   // What temporary views were written for. The key is their script, because a rollback brings back an earlier one.
-  std::map<std::string, std::shared_ptr<const sql::Schema>> view_schemas_;
+  std::map<std::string, std::shared_ptr<const sql::Schema>> view_schemas_, view_schemas_at_begin_;
 };
 
 }  // namespace ddb::pg

@@ -275,3 +275,58 @@ TEST_CASE("K13: a statement is translated again if the schema changes before it 
     CHECK(rows(first, "SELECT z = 0.75 FROM t") == "t");
   }
 }
+
+TEST_CASE("a temporary view keeps its meaning when columns change places") {
+  Talk first, second{first};
+  const std::string swap = "ALTER TABLE t RENAME a TO c; ALTER TABLE t RENAME b TO a; ALTER TABLE t RENAME c TO b";
+  REQUIRE(does(first, "CREATE TABLE t (k int, a int, b int); INSERT INTO t VALUES (1, 10, 20)"));
+  SUBCASE("in a transaction that replaces it, and rolls back") {
+    REQUIRE(does(first, "CREATE TEMP VIEW v AS SELECT a FROM t"));
+    REQUIRE(does(first, "BEGIN; " + swap + "; CREATE OR REPLACE TEMP VIEW v AS SELECT a FROM t; ROLLBACK"));
+    CHECK(rows(first, "TABLE v") == "10");
+  }
+  SUBCASE("within DO") {
+    REQUIRE(does(first, "CREATE TEMP VIEW v AS SELECT a FROM t"));
+    REQUIRE(does(first, "DO $$ BEGIN " + swap + "; UPDATE t SET k = (SELECT a FROM v); END $$"));
+    CHECK(rows(first, "SELECT k FROM t") == "10");
+  }
+  SUBCASE("with whole rows") {
+    REQUIRE(does(second, "CREATE TEMP VIEW v AS SELECT t FROM t"));
+    REQUIRE(does(first, swap));
+    CHECK(rows(second, "TABLE v") == "(1,10,20)");
+  }
+  SUBCASE("or is refused, while its role may not create it again") {
+    REQUIRE(does(first, "CREATE ROLE app; GRANT SELECT ON t TO app"));
+    REQUIRE(does(second, "SET ROLE app; CREATE TEMP VIEW v AS SELECT a FROM t"));
+    const std::string database = rows(first, "SELECT quote_ident(current_database())");
+    REQUIRE(does(first, "REVOKE TEMP ON DATABASE " + database + " FROM public; " + swap));
+    CHECK(rows(second, "SELECT 1") == "1");
+    CHECK(rows(second, "TABLE v").starts_with("E 42501"));
+    REQUIRE(does(first, "GRANT TEMP ON DATABASE " + database + " TO app"));
+    CHECK(rows(second, "TABLE v") == "10");
+  }
+}
+
+TEST_CASE("a change whose result cannot be sent has no effect, or says that it has") {
+  Talk first, second{first};
+  REQUIRE(does(first, "CREATE TABLE t (k int PRIMARY KEY, n int, v varchar(10)); INSERT INTO t VALUES (1, 0, '\u20ac')"));
+  for (const char* change :
+       {"ALTER TABLE t ALTER v TYPE varchar(20)", "ALTER TABLE t RENAME v TO w", "ALTER TABLE t ADD z int"}) {
+    CAPTURE(change);
+    REQUIRE_FALSE(
+        second.ask(parse(change, "UPDATE t SET n = n + 1 RETURNING *") + describe('S', change) + sync_point()).contains("E "));
+    REQUIRE_FALSE(second.ask(bound("", change)).contains("E "));
+    REQUIRE(does(first, change));
+    second.ask(execute("") + sync_point());
+    CHECK(second.ask(bound("", change) + execute("") + sync_point()).contains("E 0A000"));
+    CHECK(rows(first, "SELECT n FROM t") == "0");
+  }
+  REQUIRE(does(second, "SET client_encoding = 'LATIN1'"));
+  CHECK(rows(second, "UPDATE t SET n = n + 1 RETURNING w").starts_with("E 22P05"));
+  CHECK(rows(first, "SELECT n FROM t") == "0");
+  REQUIRE(does(first, "CREATE TABLE loose (n INT, anything); INSERT INTO loose VALUES (0, 1), (0, 'x')"));
+  const std::string said = first.ask(parse("", "UPDATE loose SET n = 1 RETURNING anything") +
+                                     bound("", "", {}, Format::text, Format::binary) + execute("") + sync_point());
+  CHECK(said.contains("E 40003"));
+  CHECK(rows(first, "SELECT sum(n) FROM loose") == "2");
+}
