@@ -189,6 +189,7 @@ is_not_refreshed() {
 test_expect_success 'SE22: a materialized view of a superuser gets no rows from a view without its owner' '
 	ddb-backup restore with-tenant --database rented && psql -Xq -v ON_ERROR_STOP=1 "${DDB_PG%/*}/rented" -f refreshed.sql &&
 	is_not_refreshed direct && is_not_refreshed called &&
+	test_expect_code 1 psql -Xq "${DDB_PG%/*}/rented" -c "CREATE MATERIALIZED VIEW filled AS TABLE seen" 2>err && grep "seen: the role that owned it" err &&
 	psql -Xq "${DDB_PG%/*}/rented" -c "ALTER VIEW seen OWNER TO app" && psql -Xq "${DDB_PG%/*}/rented" -c "REFRESH MATERIALIZED VIEW direct" &&
 	pg -c "DROP DATABASE rented"
 '

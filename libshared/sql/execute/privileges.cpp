@@ -54,8 +54,9 @@ SqlResult<void> Privileges::as_owner(uint64_t object, const std::function<void(u
   const auto run = [&] {
     const auto schema = txn_.present_schema();
     if (!schema->tables.contains(object)) return body(owner);
-    const Restore refreshing{is_refreshing_,
-                             is_refreshing_ || materialized_query_of(*schema, schema->tables.at(object)) != nullptr};
+    // A materialized view gets its first rows while it is only a new table.
+    const bool keeps_rows = txn_.has_created(object) || materialized_query_of(*schema, schema->tables.at(object)) != nullptr;
+    const Restore refreshing{is_refreshing_, is_refreshing_ || keeps_rows};
     if (is_refreshing_ && minds_view_owners_) work_.forget_checked_plans();  // they may be for a superuser's own use
     while_defining(object, [&] { body(owner); });
   };
