@@ -28,7 +28,7 @@ struct ImagedGroup : replica::test::StoreGroup {
     REQUIRE(leader(range) == i);
   }
   /// Returns whether the entry was committed within two seconds, after which the group is quiesced.
-  bool write(RangeId range = RangeId{1}) {
+  bool commit_row(RangeId range = RangeId{1}) {
     const auto at = leader(range);
     if (!at) return false;
     const LogIndex before = replica(*at, range).last();
@@ -64,7 +64,7 @@ const proto::AppendEntriesReply* refusal_in(const proto::PeerMessage& message) {
 
 TEST_CASE_FIXTURE(ImagedGroup, "L6: a quiesced follower that has lost entries catches up under its leader, and counts again") {
   take_image();
-  REQUIRE(write());
+  REQUIRE(commit_row());
   REQUIRE(quiesced() == 3);
   const Term term = replica(head).term();
   return_to_image();
@@ -74,11 +74,11 @@ TEST_CASE_FIXTURE(ImagedGroup, "L6: a quiesced follower that has lost entries ca
   CHECK(replica(head).term() == term);
   CHECK(quiesced() == 3);
   kill(third);
-  CHECK(write());
+  CHECK(commit_row());
   kill(head);
   start(third);
   run(5s);
-  CHECK(write());
+  CHECK(commit_row());
   run(30s);
   CHECK_FALSE(has_noticed());
 }
@@ -86,7 +86,7 @@ TEST_CASE_FIXTURE(ImagedGroup, "L6: a quiesced follower that has lost entries ca
 TEST_CASE_FIXTURE(ImagedGroup, "L6: a member that has lost entries counts for nothing until the others hold them") {
   take_image();
   cut_off = third;
-  REQUIRE(write());
+  REQUIRE(commit_row());
   const LogIndex committed = replica(head).reached();
   return_to_image();
   run(500ms);
@@ -96,7 +96,7 @@ TEST_CASE_FIXTURE(ImagedGroup, "L6: a member that has lost entries counts for no
   CHECK_FALSE(leader());
   cut_off.reset();
   run(5s);
-  CHECK(write());
+  CHECK(commit_row());
   CHECK(has_caught_up());
 }
 
@@ -106,7 +106,7 @@ TEST_CASE_FIXTURE(ImagedGroup, "L6: a late refusal fences nobody off") {
     if (from == victim && refusal_in(message) != nullptr && !refusal) refusal = message;
     return to == victim && replica(third).reached() < initial_base.index.plus(5);
   };
-  for (int i = 0; i < 5; ++i) REQUIRE(write());
+  for (int i = 0; i < 5; ++i) REQUIRE(commit_row());
   REQUIRE(has_caught_up());
   REQUIRE(refusal);
   const LogIndex last = replica(head).last();
@@ -125,7 +125,7 @@ TEST_CASE_FIXTURE(ImagedGroup, "L6: a late refusal fences nobody off") {
 TEST_CASE_FIXTURE(ImagedGroup, "L7: a member that has lost entries elects nobody who lacks them") {
   take_image();
   cut_off = third;
-  REQUIRE(write());
+  REQUIRE(commit_row());
   const LogIndex committed = replica(head).reached();
   return_to_image();
   run(500ms);
@@ -159,7 +159,7 @@ TEST_CASE_FIXTURE(ImagedGroup, "L7: a heartbeat commits no entries that were rep
 
 TEST_CASE_FIXTURE(ImagedGroup, "L7: a leader that ignores refusals, as earlier releases do, is deposed") {
   take_image();
-  REQUIRE(write());
+  REQUIRE(commit_row());
   const Term term = replica(head).term();
   loses = [&](size_t from, size_t, const proto::PeerMessage& message) {
     return from == victim && refusal_in(message) != nullptr && std::get<proto::RaftMessage>(message.body).term == term;
@@ -176,8 +176,8 @@ TEST_CASE("N8: a loss in one range keeps the store from voting in another") {
   ImagedGroup group{2};
   group.take_image();
   group.cut_off = group.third;
-  REQUIRE(group.write());
-  REQUIRE(group.write(other));
+  REQUIRE(group.commit_row());
+  REQUIRE(group.commit_row(other));
   group.loses = [&](size_t from, size_t, const proto::PeerMessage& message) {
     return from == group.head && message.range == other;
   };
@@ -193,7 +193,7 @@ TEST_CASE("N8: a replica in doubt wakes its quiesced leader") {
   constexpr RangeId other{2};
   ImagedGroup group{2};
   group.take_image();
-  REQUIRE(group.write());
+  REQUIRE(group.commit_row());
   group.return_to_image();
   group.loses = [&](size_t, size_t to, const proto::PeerMessage& message) {
     return to == group.victim && message.range == other;
