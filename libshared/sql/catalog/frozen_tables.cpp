@@ -54,7 +54,9 @@ bool needs_freeze(const Schema& before, const Schema& after, const std::set<uint
 Result<void> ScannedTables::add(const Table& table, Timestamp since) {
   auto reader = kv_.begin({.read_ts = since});
   if (!reader) return std::unexpected(reader.error());
-  if (const auto rows = count_keys(**reader, span_of_prefix(row_prefix(table))); !rows) return std::unexpected(rows.error());
+  const env::KeySpan span = span_of_prefix(row_prefix(table));
+  if (const auto rows = count_keys(**reader, span); !rows) return std::unexpected(rows.error());
+  (*reader)->note_read(span);  // a count depends on no cell (CV3), so an UPDATE would pass
   tables_.push_back({.id = table.id, .name = table.name, .reader = *std::move(reader)});
   return {};
 }
