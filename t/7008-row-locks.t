@@ -97,6 +97,35 @@ test_expect_success 'SC15: a transaction that has written a table fails when its
 	grep 40001 err && test "$(answer "SELECT a FROM crate")" = t
 '
 
+# keeps_update TABLE LEVEL: an UPDATE of a column comes between the copy and the commit. It adds no row, and removes none.
+keeps_update() {
+	answer "INSERT INTO $1 VALUES (1, 10, 1)" &&
+		! sql --port="$two" --set=VERBOSITY=verbose -c "BEGIN ISOLATION LEVEL $2" -c "ALTER TABLE $1 ALTER n TYPE numeric(10,2)" \
+			-c "\\! psql -X --port=$one -c 'UPDATE $1 SET a = a + 100'" -c COMMIT 2>err &&
+		grep 40001 err && test "$(answer "SELECT a FROM $1")" = 110
+}
+
+test_expect_success 'SC15, CV3: a rebuild below serializable fails when a row is updated, also in a group' '
+	for table in till_1 till_2 till_3; do answer "CREATE TABLE $table (id int PRIMARY KEY, a int, n int)" || return; done &&
+	keeps_update till_1 "READ COMMITTED" && keeps_update till_2 "REPEATABLE READ" &&
+	answer "PRAGMA group_tables = '\''tills(till_3.id)'\''" && keeps_update till_3 "READ COMMITTED"
+'
+
+# deletes_after NAME CHANGE: a DELETE through two views waits for rows of the transaction that changes one.
+deletes_after() {
+	answer "CREATE TABLE $1 AS SELECT generate_series(1, 2) AS id, 0 AS n; CREATE VIEW $1_inner AS TABLE $1; CREATE VIEW $1_outer AS TABLE $1_inner" &&
+		hold "$one" "$1" "UPDATE $1 SET n = n + 1; $2" &&
+		test_start "$1-delete" psql -XAtq --port="$two" -c "BEGIN ISOLATION LEVEL READ COMMITTED" -c "DELETE FROM $1_outer" -c COMMIT &&
+		test_within 30 waiting 1 && finish "$1" "SELECT 1" && test_within 30 test -e "$1.done" &&
+		test_within 30 test_gone "$(cat "$1-delete.pid")" && cat "$1-delete.err"
+}
+
+test_expect_success 'K13: a change that has waited goes through its view as that is now' '
+	deletes_after narrowed "CREATE OR REPLACE VIEW narrowed_inner AS SELECT * FROM narrowed WHERE id = 2" &&
+	test "$(answer "SELECT id FROM narrowed")" = 1 &&
+	deletes_after bare "DROP VIEW bare_outer" && grep "does not exist" bare-delete.err && test "$(answer "SELECT count(*) FROM bare")" = 2
+'
+
 test_expect_success 'SC15, SC16: a table is rebuilt while two gateways write it, and has every row that they committed' '
 	/usr/bin/python3 "$top/t/locks/rebuild.py" "port=$one" "port=$two"
 '

@@ -51,6 +51,7 @@ SqlResult<Outcome> Executor::run_outermost(const Request& request, RowSink& sink
   RunningStatement& statement = stack_.statement();
   statement = {.fills_new_table = request.options.fills_new_table,
                .effects = request.options.effects,
+               .hides_views = request.options.view_paths != nullptr,
                .locks_found_rows = settings_.is_read_committed() || !txn_.is_one_statement()};
   const Restore running{statement.sql, request.sql.empty() ? " " : request.sql};
   const Restore truncates{statement.has_truncate_privilege, request.has_truncate_privilege};

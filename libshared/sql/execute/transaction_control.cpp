@@ -40,7 +40,8 @@ Result<void> TransactionControl::begin(const env::Past& as_of, bool one_statemen
 bool TransactionControl::is_concerned_by(const InDoubtSchema& doubt) const {
   const bool reads_on = !txn_.is_one_statement() && !settings_.is_read_committed();
   const std::string_view sql = stack_.statement().sql;
-  return reads_on || stack_.is_nested() || calls_routine(sql) || work_.triggers().any() || doubt.concerns(sql);
+  const bool hides_names = stack_.statement().hides_views || calls_routine(sql) || work_.triggers().any();
+  return reads_on || stack_.is_nested() || hides_names || doubt.concerns(sql);
 }
 
 SqlResult<void> TransactionControl::commit() {

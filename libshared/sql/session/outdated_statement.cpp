@@ -9,7 +9,9 @@
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/possible_names.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/parse/statement_options.hpp"
 #include "sql/schema_text/partition_tree.hpp"
+#include "sql/schema_text/view_path.hpp"
 
 namespace ddb::sql {
 
@@ -32,10 +34,13 @@ bool has_changed(const Table& was, const std::set<std::string>& names, const Sch
 
 }  // namespace
 
-bool is_outdated(std::string_view sql, uint64_t partition, const Schema& before, const Schema& now) {
+bool is_outdated(std::string_view sql, const StatementOptions& options, const Schema& before, const Schema& now) {
   if (&before == &now) return false;
-  if (before.views.contains(partition) && has_changed(before.views.at(partition), now)) return true;
+  if (before.views.contains(options.partition) && has_changed(before.views.at(options.partition), now)) return true;
   std::set<std::string> names;
+  if (options.view_paths)
+    for (const ViewPath& path : options.view_paths->all)
+      for (const ViewPath::Use& use : path.uses) names.insert(to_lower(use.view));
   for_each_name(sql, [&](std::string_view name) { names.insert(to_lower(name)); });
   const auto means_another = [&](const std::string& name) {
     // A partition is read through its view, so only its root's columns matter.

@@ -27,7 +27,7 @@ bool StatementRunner::is_query(const Request& request) const {
 
 bool StatementRunner::means_the_same(const Request& request, const std::shared_ptr<const Schema>& before) const {
   return !settings_.options.tells_decimals || before == nullptr ||
-         !is_outdated(request.sql, request.options.partition, *before, *txn_.present_schema());
+         !is_outdated(request.sql, request.options, *before, *txn_.present_schema());
 }
 
 /// At first it does not lock the rows that it scans, so it could lose against other gateways every time. After some attempts it locks
