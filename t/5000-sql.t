@@ -136,4 +136,8 @@ test_expect_success 'who comes from sqlite3 is told what is different here' '
 	grep "FOREIGN KEY constraint failed: table parent has no row with id 7, which child refers to (PRAGMA foreign_keys=OFF" err
 '
 
+test_expect_success 'to_char() formats numbers too' '
+	test "$(answer "SELECT to_char(5, '\''999'\'') || to_char(1234.5, '\''FM9,999.00'\'')")" = "   51,234.50"
+'
+
 test_done

@@ -75,7 +75,10 @@ SqlResult<std::shared_ptr<Statement>> Planner::read_filling(std::string_view tex
   const auto schema = schema_for(text);
   Reading reading = reading_of(*schema, text);
   reading.rights = {};
-  return read(std::move(reading));
+  auto made = read(std::move(reading));
+  if (made && (*made)->written.minds_locks && state_.settings.parsed().strict)
+    return refuse("0A000", "SKIP LOCKED and NOWAIT are not supported here", "create the table, and fill it by INSERT");
+  return made;
 }
 
 SqlResult<void> Planner::look_for(std::string_view text) {

@@ -12,6 +12,7 @@
 #include "pg/type/decimal.hpp"
 #include "pg/type/field.hpp"
 #include "pg/type/interval.hpp"
+#include "pg/type/number_pattern.hpp"
 #include "pg/type/scan.hpp"
 #include "pg/type/time_pattern.hpp"
 #include "pg/type/types.hpp"
@@ -265,8 +266,10 @@ void overlaps(const Call& call) {
   else if (at[1] && at[3]) call.give(at[0] == at[2]);
 }
 
-/// to_char(x, pattern) of what is no number. A date is of the session's midnight.
+/// A date is of the session's midnight. Only SQLite's dialect calls it with a number: the binder has pg_number_text() for that.
 void to_char(const Call& call, std::string_view text, std::string_view format) {
+  if (call.type(0) == SQLITE_INTEGER) return call.give(number_by_pattern(*Decimal::of(text), format));
+  if (call.type(0) == SQLITE_FLOAT) return call.give(number_by_pattern(call.real(0), format, 15));
   if (format.empty() || is_infinite(text)) return;
   const auto written = timestamp_number(text);
   if (const auto interval = written ? std::nullopt : interval_of(text)) return call.give(interval_by_pattern(*interval, format));
