@@ -164,4 +164,25 @@ test_expect_success 'SE4: TLS is turned on while everybody works, and then nothi
 	cluster_kill node-1 && cluster_up && ddb-route -c "SELECT a > 1 FROM t" && cluster_down
 '
 
+# logs_in PASSWORD
+logs_in() {
+	PGPASSWORD=$1 psql -Xw "$DDB_PG?user=app" -c 'SELECT 1'
+}
+is_closed() {
+	! logs_in wrong && logs_in 'change me'
+}
+
+if command -v psql >/dev/null; then
+	. "$top/t/lib/page_files.sh"
+	test_expect_success 'the cluster of ddb-up(1) asks for passwords, also after a start without DDB_CERTS' '
+		mkdir page && cd page && page_files ddb-up.1 && cluster=$PWD/safe && export DDB_BASEPORT="$(cluster_free_base)" &&
+		. ./with-keys && test_within 30 is_closed &&
+		ddb-down safe && unset DDB_CERTS && ddb-up safe && is_closed &&
+		ddb-down safe && mv keys away && test_expect_code 69 ddb-up safe 2>err && grep "no longer in" err &&
+		DDB_CERTS= ddb-up safe && logs_in wrong && ddb-down safe
+	'
+else
+	test_skip 'the cluster of ddb-up(1) asks for passwords' 'no psql'
+fi
+
 test_done
