@@ -21,6 +21,11 @@ const Table* target_of(std::string_view tag, const ParsedStatement& s, const Sch
   return s.head.tag == tag && !s.head.object.empty() ? schema.find_table(s.head.object.back()) : nullptr;
 }
 
+/// The table that a statement renames or drops, or a part of which; nullptr: none.
+const Table* table_losing_names(const ParsedStatement& s, const Schema& schema) {
+  return target_of(s.is_any(s.head.name.last, {"RENAME", "DROP"}) ? "ALTER TABLE" : "DROP TABLE", s, schema);
+}
+
 /// The table whose partition or materialized query a CREATE VIEW defines; nullptr: none. A change of a partition skips the statement
 /// triggers of its root, and a query turns a table into a materialized view.
 const Table* table_extended_by(const ParsedStatement& s, const Schema& schema) {
@@ -51,8 +56,11 @@ Executed DefinitionRunner::run(const ParsedStatement& s, std::span<const Paramet
   const auto carry_on = [&] {
     const auto before = txn_.present_schema();
     privileges_.while_defining(object_changed_by(s, *before), [&] { defined = define(s, parameters); });
-    if (const Table* const altered = defined ? target_of("ALTER TABLE", s, *before) : nullptr)
-      if (const auto given = give_new_sequences(*altered); !given) defined = refuse(given.error());
+    if (const Table* const was = table_losing_names(s, *before)) block_.postponed().follow(*was, *txn_.present_schema());
+    const Table* const altered = defined ? target_of("ALTER TABLE", s, *before) : nullptr;
+    if (altered == nullptr) return;
+    block_.postponed().follow_types(s, altered->name);
+    if (const auto given = give_new_sequences(*altered); !given) defined = refuse(given.error());
   };
   if (may) s.head.kind == StatementKind::alter ? privileges_.without_force(carry_on) : carry_on();
   access_.audit(s.head.tag, s, defined);
@@ -179,9 +187,27 @@ SqlResult<void> DefinitionRunner::check_form(const ParsedStatement& s) const {
     return std::unexpected(to_sql_error(
         {SqlState::dependent_objects_still_exist,
          fmt::format("cannot drop sequence {}: the DEFAULT of {} draws from it", dropped->name, column), "drop that first"}));
+  if (altered != nullptr)
+    if (auto may = check_beside_postponed(s, *altered); !may) return may;
   // ALTER has forms that SQLite does not know.
   auto wrong = block_.is_open() && s.head.kind != StatementKind::alter ? parse_error(work_.db(), s.text) : std::nullopt;
   return wrong ? std::unexpected(*std::move(wrong)) : SqlResult<void>{};
+}
+
+/// Refuses an ALTER TABLE that the table's postponed statements would not survive.
+SqlResult<void> DefinitionRunner::check_beside_postponed(const ParsedStatement& s, const Table& table) const {
+  const PostponedList& postponed = block_.postponed();
+  if (!postponed.concerns(table.name)) return {};
+  const size_t verb = s.head.name.last;
+  const bool adds_key =
+      TableDescriptor::decode(s, s.head.added).primary_key().primary || (s.is(verb, "REBUILD") && s.is(verb + 1, "ADD"));
+  if (adds_key && postponed.adds_key_to(table.name))
+    return refuse(SqlState::invalid_table_definition, "table \"" + table.name + "\" has more than one primary key");
+  if (!s.is_any(verb, {"RENAME", "DROP"}) || parse_alter_table(s.text) || !postponed.redefines(table.name)) return {};
+  return std::unexpected(to_sql_error(
+      {SqlState::feature_not_supported,
+       fmt::format("cannot change the names in table {}: its SET DEFINITION waits for a key that the commit adds", table.name),
+       "commit first"}));
 }
 
 /// A syntax error gets its position in the client's text.
@@ -240,9 +266,12 @@ SqlResult<void> DefinitionRunner::alter_alone(const ParsedStatement& s, const Al
 }
 
 SqlResult<void> DefinitionRunner::alter_in_block(const ParsedStatement& s, const AlterTable& wanted) {
-  if (names_postponed_table(s)) return postpone(s, wanted.table);
+  if (must_wait(s, wanted)) return postpone(s, wanted.table);
+  if (block_.postponed().change_key(wanted, *work_.schema())) return {};
   const Draft::Mark mark = control_.definition_mark();
   auto done = wanted.is_index() ? editor_.define(s.cut({0, s.tokens.size()})) : editor_.alter(wanted);
+  if (done && wanted.change == AlterTable::Change::rename_constraint)
+    block_.postponed().follow_constraint(wanted, *work_.schema());
   if (!done || unfit_rows(wanted).empty()) return done;
   done = checker_.check(wanted, checker_.hold_reads());
   if (done) done = check_again_after_commit(wanted);
@@ -257,7 +286,7 @@ SqlResult<void> DefinitionRunner::check_again_after_commit(const AlterTable& con
     const auto rows = runner_.count_rows({"SELECT 1 FROM main." + quote_name(table->name) + " LIMIT 1"});
     if (!rows || *rows == 0) return rows ? SqlResult<void>{} : std::unexpected(rows.error());
   }
-  block_.postponed().push_back({.constraint = AddedConstraint{constraint, *work_.schema()}});
+  block_.postponed().add({.constraint = AddedConstraint{constraint, *work_.schema()}});
   return {};
 }
 
@@ -267,18 +296,18 @@ SqlResult<void> DefinitionRunner::postpone(const ParsedStatement& s, const std::
   if (const auto constraint = constraint_added_by(ddl))
     if (auto checked = checker_.check(*constraint, checker_.hold_reads()); !checked) return checked;
   const Table* const found = work_.schema()->find_table(table);
-  block_.postponed().push_back({std::string{ddl}, found == nullptr ? 0 : found->id, table});
+  if (found == nullptr) return refuse(no_such_table(table));
+  block_.postponed().add_statement(s, found->name);
   return {};
 }
 
-bool DefinitionRunner::names_postponed_table(const ParsedStatement& s) const {
-  const Schema& schema = *work_.schema();
-  std::vector<std::string> names = DefinitionNames::of(s).parents;
-  names.push_back(s.own_name(s.head.on_table.empty() ? s.head.name : s.head.on_table));
-  return std::ranges::any_of(names, [&](const std::string& name) {
-    const Table* const table = schema.find_table(name);
-    return table != nullptr && std::ranges::count(block_.postponed(), table->id, &PostponedWork::table) > 0;
-  });
+/// A foreign key and a whole definition may need a postponed key. A postponed definition would undo the changes that overtake it.
+bool DefinitionRunner::must_wait(const ParsedStatement& s, const AlterTable& wanted) const {
+  const PostponedList& postponed = block_.postponed();
+  if (wanted.change != AlterTable::Change::add_foreign_key && wanted.change != AlterTable::Change::definition)
+    return postponed.redefines(wanted.table);
+  const auto is_waiting = [&](const std::string& table) { return postponed.concerns(table); };
+  return is_waiting(wanted.table) || std::ranges::any_of(DefinitionNames::of(s).parents, is_waiting);
 }
 
 SqlResult<void> DefinitionRunner::restate(std::span<const Restatement> restatements) {

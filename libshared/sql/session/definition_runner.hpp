@@ -40,6 +40,7 @@ class DefinitionRunner : private SessionContext {
   Result<void> give_new_sequences(const Table& was);
   Executed define_temporary(const ParsedStatement& s, std::span<const Parameter> parameters);
   SqlResult<void> check_form(const ParsedStatement& s) const;
+  SqlResult<void> check_beside_postponed(const ParsedStatement& s, const Table& table) const;
   Executed apply_plain(const ParsedStatement& s);
   Executed apply_with_duties(const ParsedStatement& s, const KeyDuties& duties);
   SqlResult<void> carry_out(const KeyDuties& duties);
@@ -48,7 +49,7 @@ class DefinitionRunner : private SessionContext {
   SqlResult<void> alter_in_block(const ParsedStatement& s, const AlterTable& wanted);
   SqlResult<void> check_again_after_commit(const AlterTable& constraint);
   SqlResult<void> postpone(const ParsedStatement& s, const std::string& table);
-  bool names_postponed_table(const ParsedStatement& s) const;
+  bool must_wait(const ParsedStatement& s, const AlterTable& wanted) const;
 
   TransactionBlock& block_;
   TurnTaker& turns_;

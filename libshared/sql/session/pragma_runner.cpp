@@ -169,7 +169,7 @@ SqlResult<Outcome> PragmaRunner::move_tables(const ParsedStatement& s) {
   const auto has_moved = [&](const Table& table) {
     return std::ranges::any_of(request->members, [&](const auto& member) { return same_name(member.table, table.name); });
   };
-  if (block_.is_open()) block_.postponed().push_back({.ddl = request->text(), .table_name = request->members.front().table});
+  if (block_.is_open()) block_.postponed().add({.ddl = request->text(), .schema = txn_.present_schema()});
   else report_groups(*txn_.present_schema(), has_moved, outcome);
   return outcome;
 }

@@ -4,21 +4,12 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <vector>
 
-#include "sql/schema/alter_table.hpp"
+#include "sql/session/postponed_work.hpp"
 #include "sql/session/read_time.hpp"
 #include "sql/session/replay_log.hpp"
 
 namespace ddb::sql {
-
-/// Work for after the commit, because it cannot be done within a transaction: a statement, or another check of a new constraint.
-struct PostponedWork {
-  std::string ddl = {};
-  uint64_t table = 0;  // that the statement is about: the transaction may still rename or drop it
-  std::string table_name = {};
-  std::optional<AddedConstraint> constraint = {};
-};
 
 class TransactionBlock : private SessionContext {
  public:
@@ -53,7 +44,7 @@ class TransactionBlock : private SessionContext {
   void set_unique_check(UniqueCheck when);
 
   ReplayLog& log() { return log_; }
-  std::vector<PostponedWork>& postponed() { return postponed_; }
+  PostponedList& postponed() { return postponed_; }
 
  private:
   const ReadTime& time_;
@@ -64,7 +55,7 @@ class TransactionBlock : private SessionContext {
   std::optional<Origin> origin_;
   env::Past as_of_{};
   ReplayLog log_;
-  std::vector<PostponedWork> postponed_;
+  PostponedList postponed_;
 };
 
 }  // namespace ddb::sql

@@ -115,8 +115,8 @@ Executed TransactionCommands::commit(const ParsedStatement& s) {
 
 /// The transaction may have written rows that violate them since it has asked for them.
 SqlResult<void> TransactionCommands::check_postponed_constraints() {
-  for (const PostponedWork& work : block_.postponed()) {
-    if (work.table == 0 || !work_.schema()->tables.contains(work.table)) continue;
+  for (const PostponedWork& work : block_.postponed().all()) {
+    if (work.table.empty()) continue;
     if (const auto constraint = constraint_added_by(work.ddl))
       if (auto checked = checker_.check(*constraint, checker_.hold_reads()); !checked) return checked;
   }
@@ -126,7 +126,7 @@ SqlResult<void> TransactionCommands::check_postponed_constraints() {
 /// Returns the warnings. Clients take an error to mean that their rows are not there.
 std::vector<std::string> TransactionCommands::finish_commit() {
   executor_.sequence_table().end_transaction(true);
-  const std::vector<PostponedWork> postponed = std::exchange(block_.postponed(), {});
+  const std::vector<PostponedWork> postponed = block_.postponed().all();
   const std::string unfinished = control_.take_unfinished();
   block_.close();
   std::vector<std::string> warnings;
@@ -141,8 +141,9 @@ std::vector<std::string> TransactionCommands::finish_commit() {
 SqlResult<void> TransactionCommands::finish(const PostponedWork& work) {
   const auto schema = txn_.present_schema();
   if (!work.constraint) {
-    if (!schema->tables.contains(work.table) && schema->find_table(work.table_name) == nullptr) return {};  // it was dropped
-    const auto ran = run_postponed_(parse_statement(work.ddl));
+    const auto ddl = work.statement_for(*schema);
+    if (!ddl || ddl->empty()) return ddl ? SqlResult<void>{} : std::unexpected(to_sql_error(ddl.error()));
+    const auto ran = run_postponed_(parse_statement(*ddl));
     return ran ? SqlResult<void>{} : std::unexpected(ran.error());
   }
   const auto constraint = work.constraint->present(*schema);

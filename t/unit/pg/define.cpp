@@ -387,6 +387,103 @@ TEST_CASE("what a transaction puts off until it has committed is about the table
              "COMMIT"));
 }
 
+namespace {
+
+/// Two tables with a row each and no key.
+struct PostponedKeys {
+  PostponedKeys() {
+    REQUIRE(does(talk, "CREATE TABLE p (id int, a int); CREATE TABLE c (r int, n int)"));
+    REQUIRE(does(talk, "INSERT INTO p VALUES (1, 2); INSERT INTO c VALUES (1, 3)"));
+  }
+
+  /// Commits the statements without a warning, and returns all constraints.
+  std::string after(const std::string& statements) {
+    const std::string said = talk.sql("BEGIN; " + statements + "; COMMIT");
+    CHECK_MESSAGE(said.ends_with("C COMMIT\nZ I\n"), said);
+    CHECK_MESSAGE(!said.contains("not completely"), said);
+    return rows(talk, "SELECT conrelid::regclass::text, conname, pg_get_constraintdef(oid) FROM pg_constraint ORDER BY 1, 2");
+  }
+
+  Talk talk;
+  const std::string key = "ALTER TABLE p ADD CONSTRAINT k PRIMARY KEY (id); ";
+  const std::string keys = key + "ALTER TABLE c ADD FOREIGN KEY (r) REFERENCES p (id); ";
+  const std::string key_made = "p|k|PRIMARY KEY (id)";
+  const std::string keys_made = "c|c_r_fkey|FOREIGN KEY (r) REFERENCES p(id) " + key_made;
+};
+
+}  // namespace
+
+TEST_CASE_FIXTURE(PostponedKeys, "a postponed key is rolled back to a savepoint") {
+  CHECK(after("SAVEPOINT s; " + keys + "ROLLBACK TO s") == "");
+  CHECK(after("DO $$ BEGIN " + keys + "RAISE 'no'; EXCEPTION WHEN raise_exception THEN NULL; END $$") == "");
+  CHECK(after("SAVEPOINT b; SAVEPOINT a; " + key + "SAVEPOINT b; RELEASE a; ROLLBACK TO b") == "");
+  CHECK(after(key + "SAVEPOINT s; ALTER TABLE c ADD PRIMARY KEY (r); ALTER TABLE p RENAME id TO x; ALTER TABLE p RENAME TO q;"
+                    "DROP TABLE q; ROLLBACK TO s") == key_made);
+}
+
+TEST_CASE_FIXTURE(PostponedKeys, "a postponed key follows the names of its tables and columns") {
+  SUBCASE("tables") {
+    CHECK(after(keys + "ALTER TABLE p RENAME TO q; CREATE TABLE p (id int); ALTER TABLE c RENAME TO d") ==
+          "d|c_r_fkey|FOREIGN KEY (r) REFERENCES q(id) q|k|PRIMARY KEY (id)");
+  }
+  SUBCASE("columns") {
+    CHECK(after(keys + "ALTER TABLE p RENAME id TO x; ALTER TABLE p RENAME a TO id; ALTER TABLE c RENAME r TO y") ==
+          "c|c_r_fkey|FOREIGN KEY (y) REFERENCES p(x) p|k|PRIMARY KEY (x)");
+  }
+  SUBCASE("constraints") {
+    CHECK(after(keys + "ALTER TABLE p RENAME CONSTRAINT k TO l; ALTER TABLE c RENAME CONSTRAINT c_r_fkey TO f") ==
+          "c|f|FOREIGN KEY (r) REFERENCES p(id) p|l|PRIMARY KEY (id)");
+  }
+  SUBCASE("after a rewrite") {
+    CHECK(after(key + "ALTER TABLE p ALTER a TYPE text USING a || 'x'; ALTER TABLE p RENAME TO q") == "q|k|PRIMARY KEY (id)");
+  }
+  SUBCASE("a temporary table of the same name") { CHECK(after(key + "CREATE TEMP TABLE p (id int)").ends_with(key_made)); }
+}
+
+TEST_CASE_FIXTURE(PostponedKeys, "a postponed key compares as the new type of its column does") {
+  CHECK(does(talk, "CREATE SCHEMA s; CREATE TABLE s.t (a interval); CREATE TABLE s.u (a text)"));
+  CHECK(after("ALTER TABLE s.t ADD PRIMARY KEY (a); ALTER TABLE s.t ALTER a TYPE text;"
+              "ALTER TABLE s.u ADD CONSTRAINT k PRIMARY KEY (a); ALTER TABLE s.u RENAME CONSTRAINT k TO l;"
+              "ALTER TABLE s.u ALTER a TYPE interval USING a::interval") == "s.t|t_pkey|PRIMARY KEY (a) s.u|l|PRIMARY KEY (a)");
+  CHECK(does(talk, "INSERT INTO s.t VALUES ('1 day'), ('24 hours')"));
+  CHECK(rows(talk, "INSERT INTO s.u VALUES ('1 day'), ('24 hours')").starts_with("E 23505"));
+}
+
+TEST_CASE_FIXTURE(PostponedKeys, "a postponed key is dropped with its table or column, or by its name") {
+  SUBCASE("table") { CHECK(after(keys + "DROP TABLE p CASCADE; CREATE TABLE p (id int)") == ""); }
+  SUBCASE("column") { CHECK(after(keys + "ALTER TABLE p DROP id CASCADE; ALTER TABLE p ADD id int") == ""); }
+  SUBCASE("column of the child") { CHECK(after(keys + "ALTER TABLE c DROP r") == key_made); }
+  SUBCASE("another column") { CHECK(after(keys + "ALTER TABLE p DROP a") == keys_made); }
+  SUBCASE("name") {
+    CHECK(after("ALTER TABLE p ADD PRIMARY KEY (a); ALTER TABLE p DROP CONSTRAINT p_pkey; INSERT INTO p VALUES (2, 2); " + key) ==
+          key_made);
+  }
+}
+
+TEST_CASE_FIXTURE(PostponedKeys, "a postponed key lets other changes of its table act at once") {
+  const auto refusal = [&](const std::string& statements) {
+    const std::string said = talk.sql("BEGIN; " + key + statements);
+    CHECK(does(talk, "ROLLBACK"));
+    return said;
+  };
+  CHECK(refusal("ALTER TABLE p ADD CHECK (a > 0); INSERT INTO p VALUES (2, 0)").contains("E 23514"));
+  CHECK(refusal("ALTER TABLE p ADD PRIMARY KEY (a)").contains("E 42P16"));
+  CHECK(refusal("ALTER TABLE p SET DEFINITION 'CREATE TABLE p (id, a)'; ALTER TABLE p RENAME TO q").contains("E 0A000"));
+  CHECK(refusal("ALTER TABLE p ALTER a TYPE text USING a || 'x'; INSERT INTO p VALUES (1); COMMIT").contains("E 23505"));
+  CHECK(after(key + "ALTER TABLE p ALTER id ADD GENERATED ALWAYS AS IDENTITY (START 5); ALTER TABLE p ALTER a SET DEFAULT 7;"
+                    "INSERT INTO p DEFAULT VALUES") == key_made);
+  CHECK(rows(talk, "SELECT * FROM p ORDER BY id") == "1|2 5|7");
+}
+
+TEST_CASE_FIXTURE(PostponedKeys, "a postponed move into a group follows renames and drops") {
+  after(
+      "PRAGMA group_tables = 'g(c.r, p.id)'; DROP TABLE c; ALTER TABLE p RENAME id TO x; ALTER TABLE p RENAME TO q;"
+      "CREATE TABLE p (id int)");
+  const std::string groups = rows(talk, "PRAGMA table_groups");
+  CHECK_MESSAGE(groups.contains("|q|x|"), groups);
+  CHECK_FALSE(groups.contains("|p|"));
+}
+
 TEST_CASE("SET CONSTRAINTS lets foreign keys wait that are DEFERRABLE") {
   Talk talk;
   CHECK(does(

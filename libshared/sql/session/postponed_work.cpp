@@ -1,0 +1,212 @@
+#include "sql/session/postponed_work.hpp"
+
+#include <algorithm>
+
+#include "sql/change/add_primary_key.hpp"
+#include "sql/parse/group_request.hpp"
+#include "sql/parse/rewriter.hpp"
+#include "sql/parse/sql_error.hpp"
+#include "sql/schema/twin_names.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+/// What has become of a table; nullptr: it was dropped. A rebuilt table has a new id and its old name.
+const Table* table_after(const Table& was, const Schema& now) {
+  const auto same = now.tables.find(was.id);
+  return same != now.tables.end() ? &same->second : now.find_table(was.name);
+}
+
+/// The same of a column; `is` is the table_after().
+const Column* column_after(const Table& was, const Table& is, std::string_view name) {
+  const Column* const column = was.find_column(name);
+  return column != nullptr && is.id == was.id ? is.column(column->id) : is.find_column(name);
+}
+
+bool keeps_all_names(const Table& was, const Table& is) {
+  return is.name == was.name && std::ranges::all_of(was.columns, [&](const Column& column) {
+           const Column* const same = column_after(was, is, column.name);
+           return same != nullptr && same->name == column.name;
+         });
+}
+
+/// The name of the primary or foreign key that a postponed statement adds; empty: it adds none.
+std::string name_of_added_key(const PostponedWork& work) {
+  if (!parse_add_primary_key(work.ddl)) {
+    const auto wanted = parse_alter_table(work.ddl);
+    return wanted && wanted->change == AlterTable::Change::add_foreign_key ? wanted->name : "";
+  }
+  const ParsedStatement s = parse_statement(work.ddl);
+  return s.is(s.head.name.last + 1, "CONSTRAINT") ? s.name(s.head.name.last + 2) : work.table + "_pkey";
+}
+
+/// An ALTER TABLE ... ADD with this name for its constraint.
+std::string with_constraint_name(const std::string& ddl, std::string_view name) {
+  const ParsedStatement s = parse_statement(ddl);
+  const size_t add = s.head.name.last, last = s.is(add + 1, "CONSTRAINT") ? add + 2 : add;
+  Edits edits{ddl};
+  edits.replace(s.tokens[add].end(), s.tokens[last].end(), " CONSTRAINT " + quote_name(name));
+  return edits.apply();
+}
+
+/// Gives a list of columns their present names. False: one has been dropped.
+bool rename_listed_columns(const ParsedStatement& s, TokenSpan list, const Table& was, const Table& is, Edits& edits) {
+  for (const TokenSpan term : split_row(s, list)) {
+    const std::string name = s.name(term.first);
+    if (was.find_column(name) == nullptr) continue;
+    const Column* const column = column_after(was, is, name);
+    if (column == nullptr) return false;
+    edits.replace(s.tokens[term.first].offset, s.tokens[term.first].end(), quote_name(column->name));
+  }
+  return true;
+}
+
+/// An ALTER TABLE in the names that the table `was` has now, as the altered table or as a parent; empty: it is cancelled.
+std::string in_present_names(const PostponedWork& work, const Table& was, const Table* is) {
+  const bool is_own = same_name(work.table, was.name);
+  if (is_own && is == nullptr) return "";
+  const ParsedStatement s = parse_statement(work.ddl);
+  if (name_of_added_key(work).empty()) return work.ddl;
+  const TokenSpan columns = element_list(s);
+  const size_t parent = columns.last + 2;
+  const bool is_parent = s.is(parent - 1, "REFERENCES") && same_name(s.name(parent), was.name);
+  if (is_parent && is == nullptr) return "";
+  Edits edits{work.ddl};
+  const auto rename_table = [&](size_t at) { edits.replace(s.tokens[at].offset, s.tokens[at].end(), quote_name(is->name)); };
+  if (is_own) rename_table(s.head.name.last - 1);
+  if (is_own && !rename_listed_columns(s, columns, was, *is, edits)) return "";
+  if (is_parent) rename_table(parent);
+  if (is_parent && s.symbol(parent + 1, "(")) {
+    const TokenSpan parent_columns{parent + 2, skip_parentheses(s, parent + 1, s.tokens.size()) - 1};
+    if (!rename_listed_columns(s, parent_columns, was, *is, edits)) return "";
+  }
+  return edits.apply();
+}
+
+/// An ADD PRIMARY KEY after an ALTER COLUMN ... TYPE.
+std::string with_order_of_type(const std::string& ddl, const AlterTable& retyping) {
+  const std::string key = parse_add_primary_key(ddl).value().constraint;
+  const std::string head = "CREATE TABLE t (" + quote_name(retyping.name) + ", ", create = head + key + ")";
+  Edits edits{create};
+  replace_type(parse_statement(create), retyping.name, retyping.text, true, edits);
+  return ddl.substr(0, ddl.size() - key.size()) + edits.apply(head.size(), head.size() + key.size());
+}
+
+}  // namespace
+
+/// A table that the block has dropped and created again moves in the place of the former, as it would stay in its group (GR7).
+Result<std::string> PostponedWork::statement_for(const Schema& now) const {
+  if (!schema) return now.find_table(table) != nullptr ? ddl : "";
+  auto request = parse_group_request(parse_statement(ddl).head.pragma);
+  if (!request) return std::unexpected(request.error());
+  for (GroupRequest::Member& member : std::exchange(request->members, {})) {
+    const Table* const was = schema->find_table(member.table);
+    const Table* const is = was != nullptr ? table_after(*was, now) : nullptr;
+    if (is == nullptr) continue;
+    const Column* const tenant = member.tenant.empty() ? nullptr : column_after(*was, *is, member.tenant);
+    if (tenant == nullptr && !member.tenant.empty()) return std::unexpected(no_such_column(member.tenant));
+    request->members.push_back({is->name, tenant != nullptr ? tenant->name : ""});
+  }
+  return request->members.empty() ? "" : request->text();
+}
+
+void PostponedList::add_statement(const ParsedStatement& s, const std::string& table) {
+  std::string ddl{s.cut({0, s.tokens.size()})};
+  if (s.head.kind == StatementKind::alter)  // a temporary table may take the name
+    ddl = "ALTER TABLE main." + quote_name(table) + " " + std::string{s.cut({s.head.name.last, s.tokens.size()})};
+  // The usual name of a foreign key is that of today's table and columns.
+  if (const auto wanted = parse_alter_table(ddl); wanted && wanted->change == AlterTable::Change::add_foreign_key)
+    ddl = with_constraint_name(ddl, wanted->name);
+  add({.ddl = std::move(ddl), .table = table});
+}
+
+void PostponedList::clear() {
+  all_.clear();
+  replaced_.clear();
+  savepoints_.clear();
+}
+
+bool PostponedList::concerns(std::string_view table) const {
+  return std::ranges::any_of(all_, [&](const PostponedWork& work) { return !work.ddl.empty() && same_name(work.table, table); });
+}
+
+bool PostponedList::adds_key_to(std::string_view table) const {
+  return std::ranges::any_of(
+      all_, [&](const PostponedWork& work) { return same_name(work.table, table) && parse_add_primary_key(work.ddl); });
+}
+
+bool PostponedList::redefines(std::string_view table) const {
+  return std::ranges::any_of(all_, [&](const PostponedWork& work) {
+    const auto wanted = same_name(work.table, table) ? parse_alter_table(work.ddl) : std::nullopt;
+    return wanted && wanted->change == AlterTable::Change::definition;
+  });
+}
+
+void PostponedList::follow(const Table& was, const Schema& now) {
+  if (all_.empty()) return;
+  const Table* const is = table_after(was, now);
+  if (is != nullptr && keeps_all_names(was, *is)) return;
+  for (size_t i = 0; i < all_.size(); ++i) {
+    const PostponedWork& work = all_[i];
+    if (work.ddl.empty() || work.schema) continue;
+    const std::string ddl = in_present_names(work, was, is);
+    if (ddl.empty()) replace(i, {});
+    else if (ddl != work.ddl) replace(i, {.ddl = ddl, .table = same_name(work.table, was.name) ? is->name : work.table});
+  }
+}
+
+void PostponedList::follow_types(const ParsedStatement& alter, std::string_view table) {
+  if (!concerns(table)) return;
+  for (const TokenSpan part : split_row(alter, {alter.head.name.last, alter.tokens.size()})) {
+    const auto wanted = parse_alter_table("ALTER TABLE t " + std::string{alter.cut(part)});
+    if (!wanted || wanted->change != AlterTable::Change::type) continue;
+    for (size_t i = 0; i < all_.size(); ++i)
+      if (same_name(all_[i].table, table) && parse_add_primary_key(all_[i].ddl))
+        replace(i, {.ddl = with_order_of_type(all_[i].ddl, *wanted), .table = all_[i].table});
+  }
+}
+
+bool PostponedList::change_key(const AlterTable& wanted, const Schema& schema) {
+  const bool drops = wanted.change == AlterTable::Change::drop_constraint;
+  if (!drops && wanted.change != AlterTable::Change::rename_constraint) return false;
+  const Table* const table = schema.find_table(wanted.table);
+  // PostgreSQL's clients name a constraint that they do not find as an index in the table's schema.
+  const auto is_wanted = [&](const std::string& name) {
+    return same_name(name, wanted.name) || same_name(stored_name_of(schema, {table->identity.schema, name}), wanted.name);
+  };
+  for (size_t i = 0; table != nullptr && i < all_.size(); ++i) {
+    const PostponedWork& work = all_[i];
+    if (!same_name(work.table, wanted.table) || !is_wanted(name_of_added_key(work))) continue;
+    replace(i, drops ? PostponedWork{} : PostponedWork{.ddl = with_constraint_name(work.ddl, wanted.text), .table = work.table});
+    return true;
+  }
+  return false;
+}
+
+void PostponedList::follow_constraint(const AlterTable& renaming, const Schema& schema) {
+  const Table* const table = schema.find_table(renaming.table);
+  for (size_t i = 0; table != nullptr && i < all_.size(); ++i) {
+    std::optional<AddedConstraint> one = all_[i].constraint;
+    if (!one || one->table != table->id || one->added.is_index() || !same_name(one->added.name, renaming.name)) continue;
+    one->added.name = renaming.text;
+    replace(i, {.constraint = std::move(one)});
+  }
+}
+
+void PostponedList::change_savepoints(StatementKind kind, std::string_view name) {
+  if (all_.empty()) return;
+  if (kind == StatementKind::savepoint) return savepoints_.set(name, {all_.size(), replaced_.size()});
+  const Sizes* const then = savepoints_.roll_back_to(name);
+  if (kind == StatementKind::release) return then != nullptr ? savepoints_.release(name) : savepoints_.clear();
+  if (then == nullptr) return clear();
+  for (; replaced_.size() > then->replaced; replaced_.pop_back())
+    all_[replaced_.back().first] = std::move(replaced_.back().second);
+  all_.resize(then->all);
+}
+
+void PostponedList::replace(size_t place, PostponedWork work) {
+  replaced_.emplace_back(place, std::exchange(all_[place], std::move(work)));
+}
+
+}  // namespace ddb::sql
