@@ -21,6 +21,7 @@
 #include "pg/translate/temporary_names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/values.hpp"
+#include "sql/change/add_primary_key.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/schema/twin_names.hpp"
 
@@ -110,7 +111,13 @@ class Dialect {
     TableChanges changes{text_.schema(), text_.existing(space(), head_.object.name), head_.is_conditional};
     const std::vector<Part> parts = text_.items(head_.object.end);
     if (parts.empty() || parts.back().end < text_.end()) return std::nullopt;
-    for (const Part part : parts) {
+    bool rebuilds = false;
+    for (Part part : parts) {
+      // The key of REBUILD ADD PRIMARY KEY is read as any other, so that it gets the order of its types.
+      const Part key{token_behind(text_.statement(), part.begin), part.end};
+      if (text_.word(part.begin) == "rebuild" && text_.word(part.begin, 1) == "add" &&
+          sql::parse_add_primary_key("ALTER TABLE t " + text_.text(key)))
+        rebuilds = true, part = key;
       const ActionLayout action = ActionLayout::of(text_, part);
       const Parsed whole{"ALTER TABLE t " + text_.text(part), text_};
       if (whole && whole.root().is("AlterTableStmt")) {
@@ -126,7 +133,11 @@ class Dialect {
         add(changes, action.operand, action.is_conditional);
       }
     }
-    return changes.take();
+    AlterCommand command = changes.take();
+    for (AlterCommand::Action& action : command.actions)
+      if (const auto key = rebuilds ? sql::parse_add_primary_key(action.sql) : std::nullopt)
+        action.sql = fmt::format("ALTER TABLE {} REBUILD ADD {}", sql::quote_name(key->table), key->constraint);
+    return command;
   }
 
   void add(TableChanges& changes, Part whole, bool if_not_exists) {

@@ -60,7 +60,9 @@ Executed TableCopier::rebuild(const ParsedStatement& s) {
   if (!table) return std::unexpected(to_sql_error(table.error()));
   if (!*table) return refuse("the table has changed meanwhile", Code::conflict);
   const Draft::Mark mark = control_.definition_mark();
-  auto done = copy(**table);
+  // SQLite allows NULL in a primary key, and PostgreSQL does not.
+  const bool adds_key = s.is(s.head.name.last, "REBUILD") && s.is(s.head.name.last + 1, "ADD");
+  auto done = copy(**table, adds_key && settings_.options.temporary_keys);
   if (done && (*table)->new_values) done = check_new_values(**table);
   std::vector<Successor> next = done ? successors(*before, *work_.schema()) : std::vector<Successor>{};
   // A DEFAULT may name anybody's sequence, which must not change hands.
@@ -70,11 +72,12 @@ Executed TableCopier::rebuild(const ParsedStatement& s) {
   return undo_on_failure(s, mark, done);
 }
 
-SqlResult<void> TableCopier::copy(const TableRebuild& table) {
+SqlResult<void> TableCopier::copy(const TableRebuild& table, bool forbids_null_keys) {
   const Restore keys{settings_.foreign_keys, false};  // children will find their parents again
   const Restore checks{settings_.ignores_checks, true};
   for (const std::string& text : table.before)
     if (auto defined = executor_.schema_editor().define(text); !defined) return defined;
+  if (auto forbidden = forbids_null_keys ? forbid_null_keys(table.name) : SqlResult<void>{}; !forbidden) return forbidden;
   if (auto copied = fill(table.copy); !copied) {
     const Error& error = copied.error().error;
     ErrorFacts facts = error.about();
@@ -90,6 +93,19 @@ SqlResult<void> TableCopier::copy(const TableRebuild& table) {
     if (auto set = with_sqlstate(catalog_.row_ids().set(made->id, static_cast<uint64_t>(**last) + 1)); !set) return set;
   for (const std::string& text : table.after)
     if (auto defined = executor_.schema_editor().define(text); !defined) return defined;
+  return {};
+}
+
+/// The table must be empty.
+SqlResult<void> TableCopier::forbid_null_keys(const std::string& name) {
+  const auto schema = txn_.present_schema();
+  const Table& table = *schema->find_table(name);
+  for (const KeyColumn& key : table.primary_key) {
+    const Column* const column = table.column(key.column);
+    if (column == nullptr || column->not_null) continue;
+    const AlterTable not_null{.table = name, .name = column->name, .change = AlterTable::Change::set_not_null, .text = {}};
+    if (auto altered = executor_.schema_editor().alter(not_null); !altered) return altered;
+  }
   return {};
 }
 

@@ -22,7 +22,8 @@ class TableCopier : private SessionContext {
  private:
   SqlResult<std::string> definition_for_query(const ParsedStatement& s);
   SqlResult<void> fill(const std::string& insert, std::span<const Parameter> parameters = {});
-  SqlResult<void> copy(const TableRebuild& table);
+  SqlResult<void> copy(const TableRebuild& table, bool forbids_null_keys);
+  SqlResult<void> forbid_null_keys(const std::string& name);
   SqlResult<void> check_new_values(const TableRebuild& table);
   Executed undo_on_failure(const ParsedStatement& s, Draft::Mark mark, const SqlResult<void>& done);
 

@@ -484,6 +484,25 @@ TEST_CASE_FIXTURE(PostponedKeys, "a postponed move into a group follows renames 
   CHECK_FALSE(groups.contains("|p|"));
 }
 
+TEST_CASE("REBUILD ADD PRIMARY KEY refuses NULL in the key") {
+  Talk talk;
+  CHECK(does(talk, "CREATE TABLE t (a integer, b text, c text); INSERT INTO t VALUES (1, 'x', NULL), (2, NULL, NULL)"));
+  const std::string rebuild = "ALTER TABLE t REBUILD ADD PRIMARY KEY (a, b)";
+  CHECK(rows(talk, rebuild).starts_with("E 23502"));
+  CHECK(does(talk, "DELETE FROM t WHERE a = 2"));
+  CHECK(does(talk, rebuild));
+  CHECK(rows(talk, "INSERT INTO t VALUES (NULL, 'y')").starts_with("E 23502"));
+  CHECK(rows(talk, "SELECT attnotnull FROM pg_attribute WHERE attrelid = 't'::regclass AND attnum > 0 ORDER BY attnum") ==
+        "t t f");
+}
+
+TEST_CASE("REBUILD ADD PRIMARY KEY compares as the column's type does, and at once") {
+  Talk talk;
+  CHECK(does(talk, "CREATE TABLE t (a interval)"));
+  CHECK(does(talk, "BEGIN; ALTER TABLE t REBUILD ADD CONSTRAINT k PRIMARY KEY (a)"));
+  CHECK(rows(talk, "INSERT INTO t VALUES ('1 day'), ('24 hours')").starts_with("E 23505"));
+}
+
 TEST_CASE("SET CONSTRAINTS lets foreign keys wait that are DEFERRABLE") {
   Talk talk;
   CHECK(does(
