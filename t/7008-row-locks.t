@@ -126,6 +126,10 @@ test_expect_success 'K13: a change that has waited goes through its view as that
 	deletes_after bare "DROP VIEW bare_outer" && grep "does not exist" bare-delete.err && test "$(answer "SELECT count(*) FROM bare")" = 2
 '
 
+test_expect_success 'SC15: a change of a type misses no writer and no table' '
+	schedules types.txt "read committed" types && schedules types.txt serializable more_types
+'
+
 test_expect_success 'SC15, SC16: a table is rebuilt while two gateways write it, and has every row that they committed' '
 	/usr/bin/python3 "$top/t/locks/rebuild.py" "port=$one" "port=$two"
 '

@@ -134,9 +134,13 @@ void TypeDefiner::change_labels(const TypeCommand& command) {
   if ((renames || !known.empty()) && !type->place(known)) stop("22023", "\"" + known + "\" is not an existing enum label");
   if (type->place(made)) stop("42710", exists_already("enum label", made));
   must(Enumeration{type->name, {made}}.check_storable());
-  if (renames)
+  if (renames) {
+    for (const auto& [table, column] : columns_of_type(*schema, type->type()))  // SC16
+      if (const sql::Table& stored = *schema->find_table(table); !schema->views.contains(stored.id))
+        with_rights_on(stored, [&] { lock(stored.name, false); });
     return PlannedChange{*this, {{depend::Change::Verb::rename, view.name, sql::Reference::Kind::label, known, made}}}.run(
         {}, [&] { relabel_rows(type->type(), known, made); });
+  }
   const size_t place = known.empty() ? type->labels.size() : *type->place(known) + (command.before ? 0 : 1);
   for (const auto& [table, column] : columns_of_type(*schema, type->type()))
     if (place < type->labels.size() && orders_labels(*schema->find_table(table)))
@@ -165,7 +169,9 @@ void TypeDefiner::relabel_rows(uint32_t type, const std::string& label, const st
       const std::string value = own == type ? fmt::format("iif({0} = {1}, {2}, {0})", name, was, is)
                                             : fmt::format("array_replace({}, {}, {})", name, was, is);
       append(values, fmt::format("{} = {}", name, value));
-      append(rows, own == type ? fmt::format("{} = {}", name, was) : fmt::format("{} <> {}", name, value), " OR ");
+      // SC15: with =, a unique column would be looked up, and only a scan notices the rows that others add.
+      append(rows, own == type ? fmt::format("{0} BETWEEN {1} AND {1}", name, was) : fmt::format("{} <> {}", name, value),
+             " OR ");
     }
     const bool is_view = id >= temporary_ids ? session().temporary_text(table.name).empty() : schema->views.contains(id);
     if (values.empty() || is_view) continue;
@@ -238,6 +244,7 @@ void TypeDefiner::follow_row_type(const sql::Table& table, bool adds) {
     stop("0A000", "cannot alter table \"" + table.name + "\" because a column uses its row type",
          "create another type, and convert the column");
   begin();
+  for (const auto& [other, column] : columns) lock(other, false);  // SC16
   for (const auto& [other, column] : columns)
     move_rows(fmt::format("UPDATE {0} SET {1} = substr({1}, 1, length({1}) - 1) || ',)' WHERE {1} NOT NULL",
                           sql::quote_name(other), sql::quote_name(column)));

@@ -7,6 +7,7 @@
 #include "sql/catalog/named_txn.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/spans.hpp"
+#include "sql/schema/changed_types.hpp"
 
 namespace ddb::sql {
 
@@ -28,7 +29,7 @@ bool outlasts(const Table& was, const Schema& before, const Schema& after) {
 }  // namespace
 
 std::set<uint64_t> frozen_tables(const Schema& before, const Schema& after) {
-  std::set<uint64_t> frozen;
+  std::set<uint64_t> frozen = ChangedTypes{before, after}.tables_in(before);
   for (const auto& [id, table] : before.tables)
     if (!outlasts(table, before, after)) frozen.insert(id);
   return frozen;

@@ -13,6 +13,7 @@
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema/changed_types.hpp"
 #include "sql/schema/in_doubt_schema.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema/shadow_reader.hpp"
@@ -262,6 +263,7 @@ Result<std::optional<TableRebuild>> rebuild_for(std::string_view ddl, const Sche
 
 bool meets_new_type(std::string_view statement, const Schema& before, const Schema& now) {
   if (&before == &now) return false;
+  const ChangedTypes types{before, now};
   SchemaChanges retyped;
   for (const auto& [id, was] : before.tables) {
     const auto same = now.tables.find(id);
@@ -271,7 +273,7 @@ bool meets_new_type(std::string_view statement, const Schema& before, const Sche
       const Column* const namesake = is->find_column(column.name);
       return namesake != nullptr && namesake->type != column.type && (is->id != id || namesake->id != column.id);
     };
-    if (is != nullptr && std::ranges::any_of(was.columns, is_retyped)) retyped.gone.push_back(id);
+    if (is != nullptr && (types.concerns(was) || std::ranges::any_of(was.columns, is_retyped))) retyped.gone.push_back(id);
   }
   return !retyped.gone.empty() && InDoubtSchema{{}, retyped, before}.concerns(statement);
 }

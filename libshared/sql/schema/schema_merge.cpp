@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "sql/schema/changed_types.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/identities.hpp"
 
@@ -72,6 +73,21 @@ Result<void> check_untouched(const Map& base, const SchemaChanges& changes, cons
   return {};
 }
 
+/// Whoever changes a type converts the tables that it knows. A table that the other side has defined meanwhile would be left out.
+Result<void> check_types_reach_tables(const Schema& base, const SchemaChanges& changes, const Schema& now,
+                                      const std::set<uint64_t>& converted) {
+  const auto missed = [](const Table& table) {
+    return fail(Code::conflict, "table " + table.name + " and the type of one of its columns were changed at the same time",
+                "restart the transaction");
+  };
+  const ChangedTypes by_others{base, now};
+  for (const Table& table : changes.tables)
+    if (by_others.concerns(table)) return missed(table);
+  for (const uint64_t id : converted)
+    if (!base.tables.contains(id) || !same_object(base.tables.at(id), now.tables.at(id))) return missed(now.tables.at(id));
+  return {};
+}
+
 }  // namespace
 
 SchemaChanges difference(const Schema& before, const Schema& after) {
@@ -133,7 +149,11 @@ Result<Schema> merge(const Schema& base, const SchemaChanges& changes, const Sch
   const bool may_misplace = now.version != base.version && merged.namespaces != base.namespaces;
   if (const std::string name = may_misplace ? misplaced_object(merged) : ""; !name.empty())
     return fail(Code::conflict, "the schema of " + name + " has changed", "restart the transaction");
+  const std::set<uint64_t> converted = ChangedTypes{now, merged}.tables_in(now);
+  if (may = check_types_reach_tables(base, changes, now, converted); !may) return std::unexpected(may.error());
   ++merged.version;
+  for (const uint64_t id : converted)  // so that no transaction goes on with the earlier type (SC6)
+    if (merged.tables.contains(id)) merged.tables.edit(id).version = merged.version;
   for (const Table& table : changes.tables) {
     Table& taken = merged.tables.edit(table.id);
     if (now.tables.contains(table.id)) take_progress(taken, now.tables.at(table.id));
