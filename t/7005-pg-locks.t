@@ -92,6 +92,13 @@ test_expect_success 'a client that vanishes frees its rows' '
 	kill -KILL "$holder" && exec 3>&- && ask 2 "UPDATE stock SET n = 3 WHERE id = 1" && test "$(ask 1 "SELECT n FROM stock WHERE id = 1")" = 3
 '
 
+test_expect_success 'LOCK TABLE stops writers at a gateway that starts afterwards' '
+	hold "LOCK n; LOCK stock IN SHARE MODE" && serve 3 3>&- &&
+	! ask 3 "SET lock_timeout = 200; UPDATE n SET v = 7" 2>err && grep "lock timeout" err &&
+	! ask 3 "SET lock_timeout = 200; INSERT INTO stock VALUES (10, 0)" 2>err && grep "lock timeout" err &&
+	ask 3 "UPDATE item SET size = 0 WHERE id = 1" && release COMMIT && ask 3 "UPDATE n SET v = 7" && test_stop gateway-3
+'
+
 test_expect_success 'a gateway that dies leaves its locks to others' '
 	hold "LOCK n" && ! ask 2 "BEGIN; LOCK n NOWAIT" 2>err && grep "could not obtain lock on relation \"n\"" err &&
 	{ test_stop gateway-1 KILL || true; } && exec 3>&- && ask 2 "BEGIN; LOCK n; UPDATE n SET v = 0; COMMIT" && test "$(ask 2 "SELECT v FROM n")" = 0

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "client/row_locks.hpp"
 #include "codec/archive.hpp"
@@ -19,7 +20,17 @@ constexpr Duration close_poll = std::chrono::milliseconds{1};
 constexpr Duration rest_interval = std::chrono::seconds{1};
 constexpr uint32_t awaited_locks_max = 20'000;
 constexpr std::string_view sqlite_settings_prefix = "setting/sqlite_";
+constexpr std::string_view table_locks_prefix = "table_lock/";  // the entries of sessions have leases
 static_assert(writers_key.starts_with(sqlite_settings_prefix) && file_settings_key.starts_with(sqlite_settings_prefix));
+
+/// LOCK TABLE tells of its gates once, so a gateway that comes later has missed that. If any session has such a lock, or that is
+/// unknown, the first writer of each table goes to its gate.
+void doubt_gates(env::Meta& meta, sql::Catalog& catalog) {
+  const auto locks = meta.range(table_locks_prefix, prefix_end(table_locks_prefix));
+  if (locks && std::ranges::all_of(locks->entries, [](const env::MetaEntry& entry) { return entry.lease == LeaseId{}; })) return;
+  const auto schema = catalog.schema();
+  for (const auto& [id, table] : schema->tables) catalog.open_writers().hear(codec::encode(std::vector<uint64_t>{id}));
+}
 
 }  // namespace
 
@@ -58,6 +69,7 @@ Result<void> OpenDatabase::open(const client::KvClient& kv, sql::CatalogOptions 
     return client::row_locks(cluster_, fibers_, {}, awaited_locks_max, awaited);
   };
   tick_later();
+  doubt_gates(*meta_, *catalog_);  // last, because the watch reports later locks only to an open catalog
   return {};
 }
 
