@@ -79,7 +79,10 @@ const From* locked_table(const Rewriter& rewriter, const Select& bound, const Lo
                    "name one table: FOR UPDATE OF t");
   const From* const from = *std::ranges::find(rewriter.frame->sources, lock.sources.front(), &From::id);
   if (from->shape != From::Shape::relation || from->table == nullptr || from->table->text)
-    return decline("locking rows of what is no table", "name the table: FOR UPDATE OF t");
+    return from->view != nullptr
+               ? decline("locking rows of view \"" + from->name + "\"", "select from the table that the view reads")
+               : decline("locking rows of a subquery, function or virtual table",
+                         "move the clause into the subquery, or name a table: FOR UPDATE OF t");
   if (rewriter.returning != nullptr ||
       std::ranges::any_of(rewriter.commons, [](const Common& part) { return part.query && part.query->change; }))
     return decline("locking rows after a part of the statement has changed some", "lock the rows first");
