@@ -234,7 +234,7 @@ SqlResult<void> Session::defer_constraints(bool defer) {
 SqlResult<void> Session::defer_constraint(std::string_view constraint, bool defer) {
   if (auto settled = impl_->dispatcher.settle(); !settled || !impl_->block().is_open()) return settled;
   impl_->executor.constraints().defer(constraint, defer);
-  return impl_->txn() ? impl_->executor.constraints().check_immediate() : SqlResult<void>{};
+  return impl_->txn() ? impl_->executor.constraints().check_named() : SqlResult<void>{};
 }
 
 SqlResult<void> Session::check_deferred() {

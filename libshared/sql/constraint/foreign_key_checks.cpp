@@ -15,6 +15,7 @@
 #include "sql/row/collation_versions.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema/alter_table.hpp"
 
 namespace ddb::sql {
 namespace {
@@ -164,6 +165,13 @@ std::optional<Bytes> parent_key(const ForeignKey& key, const std::vector<ValueVi
   return std::nullopt;
 }
 
+/// The name that SET CONSTRAINTS knows it by, in lower case. A generated name begins with the table's, which includes its schema.
+std::string client_name_of(const ForeignKey& key) {
+  if (!key.name.empty()) return to_lower(key.name);
+  const std::string generated = named_constraints(*key.child, {key}).back().name;
+  return to_lower(generated.substr(key.child->name.find('.') + 1));
+}
+
 }  // namespace
 
 /// Either side has the values: who may read one of them knows them.
@@ -181,6 +189,19 @@ std::unexpected<Error> ForeignKeyChecks::lacks_parent(const ForeignKey& key, con
                       "table " + key.parent->name + " has no row with " + wanted + ", which " + key.child->name + " refers to" +
                           std::string{more},
                       std::span{values}.first(told ? values.size() : 0));
+}
+
+void ForeignKeyChecks::use_schema(const Schema& schema) {
+  unread_ = &schema;
+  if (immediate_.empty()) return;
+  std::set<std::string> kept;
+  for (const ForeignKey& key : foreign_keys(schema))
+    if (is_immediate(key)) kept.insert(client_name_of(key));
+  immediate_ = std::move(kept);
+}
+
+bool ForeignKeyChecks::is_immediate(const ForeignKey& key) const {
+  return !immediate_.empty() && !key.beyond && immediate_.contains(client_name_of(key));
 }
 
 void ForeignKeyChecks::read_keys() {
@@ -328,11 +349,14 @@ Result<void> ForeignKeyChecks::end_statement(const RunAction& run, bool defer_al
 
 Result<void> ForeignKeyChecks::check_or_defer(const std::set<Demand>& demands, const FindParents& find) {
   std::set<Demand> now;
+  const ForeignKey* last = nullptr;
+  bool waits = false;
   for (const Demand& demand : demands) {
     const auto known = index_->keys.find(demand.first);
     if (known == index_->keys.end()) continue;  // a trigger has dropped it
     const ForeignKey& key = known->second;
-    const bool waits = defers_all_ || key.deferred || (defers_ && key.deferrable);
+    if (std::exchange(last, &key) != &key)
+      waits = defers_all_ || ((key.deferred || (defers_ && key.deferrable)) && !is_immediate(key));
     if (!waits) now.insert(now.end(), demand);
     else if (auto kept = deferred_.insert(demand, spill_); !kept) return kept;
   }
@@ -629,10 +653,24 @@ Result<void> ForeignKeyChecks::check_deferred(uint64_t child, const FindParents&
   });
 }
 
+Result<void> ForeignKeyChecks::check_immediate() {
+  if (immediate_.empty() || deferred_.empty()) return {};
+  read_keys();
+  std::set<KeyId> ids;
+  for (const auto& [id, key] : index_->keys)
+    if (is_immediate(key)) ids.insert(id);
+  return deferred_.for_each_batch(spill_, [&](const std::set<Demand>& batch) {
+    std::set<Demand> due;
+    std::ranges::copy_if(batch, std::inserter(due, due.end()), [&](const Demand& demand) { return ids.contains(demand.first); });
+    return check(due);
+  });
+}
+
 void ForeignKeyChecks::end_transaction() {
   abandon_statement();
   deferred_.clear();
   postponed_.clear();
+  immediate_.clear();
   defers_ = false;
 }
 

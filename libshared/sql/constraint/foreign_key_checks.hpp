@@ -71,7 +71,7 @@ class ForeignKeyChecks {
   /// FK6. Is called with true before a search in this child table, and returns whether it has suspended validation; if so, with false after it.
   void postpone_by(std::function<bool(uint64_t child, bool begins)> postpone) { postpone_ = std::move(postpone); }
   /// The schema must outlive its use. Its constraints are read once a row changes: hundreds of definitions may come first.
-  void use_schema(const Schema& schema) { unread_ = &schema; }
+  void use_schema(const Schema& schema);
   /// One row of `table` changed; no `before`: inserted; no `after`: deleted. Once more, and `beyond`, with what it is on the other side
   /// of a migration, where Schema::beyond has the table.
   void on_change(uint64_t table, const RowView* before, const RowView* after, bool beyond = false);
@@ -110,6 +110,12 @@ class ForeignKeyChecks {
   /// SET CONSTRAINTS ... DEFERRED: what may wait for the commit does, until the transaction ends.
   void defer(bool all) { defers_ = all; }
   bool defers() const { return defers_; }
+  /// SET CONSTRAINTS name IMMEDIATE: the constraints of these names, in lower case, no longer wait for the commit. A name is
+  /// forgotten when its constraint is dropped, or the transaction ends.
+  void set_immediate(std::set<std::string> names) { immediate_ = std::move(names); }
+  const std::set<std::string>& immediate() const { return immediate_; }
+  /// Checks what these constraints had left for the commit before.
+  Result<void> check_immediate();
   /// Before the commit, or before the table `child` goes; zero: all.
   Result<void> check_deferred(uint64_t child = 0, const FindParents& find = {});
   bool has_deferred() const { return !deferred_.empty(); }
@@ -141,6 +147,7 @@ class ForeignKeyChecks {
   };
 
   void read_keys();
+  bool is_immediate(const ForeignKey& key) const;
   void demand(KeyId key, std::vector<ValueView> values);
   void leave_parent(KeyId id, const ForeignKey& key, const RowView& child, const std::vector<ValueView>& values);
   void note(const Result<void>& result);
@@ -184,6 +191,7 @@ class ForeignKeyChecks {
   ConstraintKeys demands_;    // of the statement (FK2, FK3)
   ConstraintKeys deferred_;   // of the transaction
   ConstraintKeys postponed_;  // FK6
+  std::set<std::string> immediate_;
   bool as_postgres_ = false;
   bool defers_ = false;
   bool defers_all_ = false;       // the statement that is ending leaves everything to the commit

@@ -3,6 +3,7 @@
 #include <sqlite3.h>
 
 #include "sql/parse/foreign_messages.hpp"
+#include "sql/parse/lexer.hpp"
 
 namespace ddb::sql {
 
@@ -29,6 +30,7 @@ void ConstraintTiming::set_modes(const Modes& modes) {
   all_immediate_ = modes.all_immediate;
   work_.foreign_keys().defer(modes.defers_foreign_keys);
   work_.temporary_keys().defer(modes.defers_foreign_keys);
+  work_.foreign_keys().set_immediate(modes.immediate_keys);
   work_.deferred_unique().say(modes.unique);
 }
 
@@ -36,11 +38,17 @@ void ConstraintTiming::defer_all(bool defer) {
   all_immediate_ = !defer;
   work_.foreign_keys().defer(defer);
   work_.temporary_keys().defer(defer);
+  work_.foreign_keys().set_immediate({});
   work_.deferred_unique().defer_all(defer);
 }
 
 void ConstraintTiming::defer(std::string_view constraint, bool defer) {
-  if (work_.deferred_unique().defer(constraint, defer) || !defer) return;
+  if (work_.deferred_unique().defer(constraint, defer)) return;
+  std::set<std::string> immediate = work_.foreign_keys().immediate();
+  if (defer) immediate.erase(to_lower(constraint));
+  else immediate.insert(to_lower(constraint));
+  work_.foreign_keys().set_immediate(std::move(immediate));
+  if (!defer) return;
   all_immediate_ = false;
   work_.foreign_keys().defer(true);
   work_.temporary_keys().defer(true);
@@ -54,6 +62,11 @@ SqlResult<void> ConstraintTiming::check_immediate() {
     return keys ? work_.deferred_unique().check_immediate() : keys;
   });
   return checked ? SqlResult<void>{} : errors_.of_check(checked.error());
+}
+
+SqlResult<void> ConstraintTiming::check_named() {
+  const auto checked = txn_.validating([&] { return work_.foreign_keys().check_immediate(); });
+  return checked ? check_immediate() : errors_.of_check(checked.error());
 }
 
 Result<void> ConstraintTiming::check_deferred() {

@@ -1,6 +1,8 @@
 // When constraints are checked and triggers fire: with their statement, or at the commit (SET CONSTRAINTS).
 #pragma once
 
+#include <set>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -16,21 +18,27 @@ class ConstraintTiming : private ExecutionContext {
     bool all_immediate = false;
     bool defers_foreign_keys = false;  // those that are DEFERRABLE
     DeferredUnique::Said unique{};
+    std::set<std::string> immediate_keys{};  // as ForeignKeyChecks::immediate()
   };
 
   explicit ConstraintTiming(const ExecutionContext& context);
 
-  Modes modes() const { return {all_immediate_, work_.foreign_keys().defers(), work_.deferred_unique().said()}; }
+  Modes modes() const {
+    return {all_immediate_, work_.foreign_keys().defers(), work_.deferred_unique().said(), work_.foreign_keys().immediate()};
+  }
   /// Restores them, and checks nothing.
   void set_modes(const Modes& modes);
   bool are_all_immediate() const { return all_immediate_; }
   /// SET CONSTRAINTS ALL. Call check_immediate() afterwards.
   void defer_all(bool defer);
-  /// The same for one UNIQUE constraint. Deferring any other name defers all foreign keys; making it immediate does nothing.
+  /// The same for one UNIQUE constraint. Any other name is made immediate as a foreign key; deferring it defers all
+  /// foreign keys that are not immediate by their names. Call check_named() afterwards.
   void defer(std::string_view constraint, bool defer);
 
   /// Checks the deferrable constraints that are immediate now.
   SqlResult<void> check_immediate();
+  /// The same, and what the foreign keys that are immediate by their names had left for the commit.
+  SqlResult<void> check_named();
   /// Checks all deferred foreign keys and UNIQUE constraints. Pass an error to StatementErrors::of_check().
   Result<void> check_deferred();
   /// FK6: repeats the checks whose reads were not validated.
