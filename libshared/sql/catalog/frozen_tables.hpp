@@ -3,11 +3,12 @@
 //   B: copies t --announces (SC12)--> no commit on t is under way --t is unchanged since the copy--> commits, publishes
 //   A: writes t ........ commits before that, and B fails; or waits for B's outcome, and starts again if B has committed
 //
-// SC15. An announced transaction freezes the tables that it drops or renames, of which it drops or renames a column, or whose triggers it
-//       changes. A gateway takes the announcement only when the commits that touch these have ended, and begins no other until it knows the
-//       outcome; afterwards they have to find their tables unchanged. A transaction is announced if it has touched such a table, or gives
-//       its name to another. If it has scanned one, it commits only if no row of it has changed since, at every isolation level. Otherwise
-//       B copies t and drops it, A commits a row to t in between or under the version before, and that row is lost.
+// SC15. An announced transaction freezes the tables that it drops or renames, of which it drops or renames a column, or whose triggers or
+//       column types (changed_types.hpp) it changes. A gateway takes the announcement only when the commits that touch these have ended, and
+//       begins no other until it knows the outcome; afterwards they have to find their tables unchanged. A transaction is announced if it has
+//       touched such a table, or gives its name to another. If it has scanned one, it commits only if no row of it has changed since, at
+//       every isolation level. Otherwise B copies t and drops it, A commits a row to t in between or under the version before, and that row
+//       is lost.
 // SC16. Once a table has been frozen, commits that touch it first share the lock on its definition (SC13), until a minute after an attempt
 //       that failed. So the next attempt keeps writers waiting while it copies. Otherwise a busy table could never be rebuilt.
 #pragma once
