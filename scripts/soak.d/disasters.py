@@ -23,6 +23,13 @@ def diverge(cluster: Deployment, random: Random) -> list[str]:
     return sorted(cluster.sql(STATE).splitlines())
 
 
+def replicas_agree(cluster: Deployment) -> bool:
+    applied = defaultdict(set)
+    for replica in cluster.rows("ddb-node", "status"):
+        applied[replica["range"]].add(replica["applied"])
+    return all(len(indexes) == 1 for indexes in applied.values())
+
+
 def check_timeline(world: World, timeline: str, expected: list[str]) -> None:
     there = ("--data", world.cluster.new_name("scratch"), "--timeout", "2m")
     run_offline(world.harness, "ddb-backup", "restore", BUCKET, "--timeline", timeline, *there)
@@ -53,6 +60,24 @@ def return_to_snapshot(world: World, random: Random) -> None:
     check_timeline(world, abandoned, lost)
 
 
+def return_one_to_image(world: World, random: Random) -> None:
+    """A node forgets what it has acknowledged. Afterwards the cluster must outlive another node."""
+    cluster = world.cluster
+    holders = {int(replica["node"]) for replica in cluster.rows("ddb-node", "status")}
+    old, other = (cluster.nodes[number - 1] for number in random.sample(sorted(holders), 2))
+    with old.paused():
+        shutil.copytree(old.name, "image")
+    world.workload.commit_steps(3)
+    with old.down():
+        shutil.rmtree(old.name)
+        shutil.move("image", old.name)
+    world.workload.commit_steps(3)
+    world.harness.wait_until(lambda: replicas_agree(cluster), f"{old.name} has not caught up")
+    with other.down():
+        world.workload.commit_steps(3)
+        world.checker.check_output("the cluster with a node from an image", cluster.run(*INSPECT), world.model.acknowledged())
+
+
 def start_clone(world: World, random: Random) -> None:
     """Starts the snapshot beside the cluster, with the same bucket."""
     clone, before = world.cluster.clone("snapshot"), tuple(world.bucket.ends())
@@ -78,17 +103,11 @@ def start_clone(world: World, random: Random) -> None:
 def lose_most_replicas(world: World, random: Random) -> None:
     cluster = world.cluster
 
-    def replicas_agree() -> bool:
-        applied = defaultdict(set)
-        for replica in cluster.rows("ddb-node", "status"):
-            applied[replica["range"]].add(replica["applied"])
-        return all(len(indexes) == 1 for indexes in applied.values())
-
     def replicas() -> list[set[str]]:
         return [set(str(one["replicas"]).split(",")) for one in cluster.rows("ddb-split", "list")]
 
     # A recovery may lose what only the lost nodes had, and the model cannot tell what that is.
-    world.harness.wait_until(replicas_agree, "a replica lags behind")
+    world.harness.wait_until(lambda: replicas_agree(cluster), "a replica lags behind")
     lost = set(random.sample(sorted(number for number in random.choice(replicas()) if number.isdigit()), 2))
     for number in lost:
         cluster.nodes[int(number) - 1].stop()

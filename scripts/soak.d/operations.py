@@ -126,6 +126,27 @@ def book_twice(world: World, random: Random) -> None:
     world.cluster.pg_sql("DROP TABLE IF EXISTS seats")
 
 
+def search_and_lock(world: World, random: Random) -> None:
+    """A locking query that finds no row locks none, so only the validation of its search keeps the clients apart."""
+    name = world.cluster.new_name("room")
+    world.cluster.pg_sql("CREATE TABLE IF NOT EXISTS stays (guest text PRIMARY KEY, room text)")
+    stays = f"FROM stays WHERE room = '{name}'"
+    search = f"SELECT guest {stays} {random.choice(['', 'LIMIT 1'])} FOR {random.choice(['UPDATE', 'SHARE'])}"
+    with world.cluster.session() as first, world.cluster.session() as second:
+        found = [session.run(f"BEGIN ISOLATION LEVEL SERIALIZABLE; {search}") for session in (first, second)]
+        world.harness.sleep(random.uniform(1, 4))
+        for number, session in enumerate((first, second)):
+            with suppress(SqlError):
+                if not found[number]:
+                    session.run(f"INSERT INTO stays VALUES ('{name} {number}', '{name}')")
+                    if session.run(search) != [(f"{name} {number}",)]:
+                        raise Fault(f"{search} does not return just the row of its own transaction")
+                session.run("COMMIT")
+    if world.cluster.pg_sql(f"SELECT count(*) {stays}") == [(2,)]:
+        raise Fault(f"two transactions have found {name} free by {search}, and both have taken it")
+    world.cluster.pg_sql("DROP TABLE IF EXISTS stays")
+
+
 def prefetch(world: World, random: Random) -> None:
     """Messages and loops move amounts among the same rows, and guess a branch that is never taken."""
     world.cluster.pg_sql("CREATE TABLE IF NOT EXISTS purses (id int PRIMARY KEY, n int)")
@@ -465,6 +486,9 @@ OPERATIONS = {
     "bulk": Operation(bulk, "load and change a table in transactions that spill, and drop it"),
     "typed-keys": Operation(typed_keys, "index intervals and caseless words, and insert equal ones that have other texts"),
     "locks": Operation(book_twice, "let two transactions lock one seat, and book it if it is free"),
+    "search": Operation(
+        search_and_lock, "let two transactions look for a guest by a locking query, and add one if there is none"
+    ),
     "prefetch": Operation(prefetch, "let two transactions change the same rows by messages and loops that prefetch"),
     "partitions": Operation(partitions, "attach a hash partition, merge rows into its table, and detach it"),
     "batches": Operation(batches, "run reports in batches and row by row, at one timestamp"),

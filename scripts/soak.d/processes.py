@@ -108,11 +108,16 @@ class Service:
             yield
             self.start()
 
-    def pause(self, seconds: float) -> None:
+    @contextlib.contextmanager
+    def paused(self) -> Iterator[None]:
         with self._lock:
             self._signal(signal.SIGSTOP)
-            self._harness.sleep(seconds)
+            yield
             self._signal(signal.SIGCONT)
+
+    def pause(self, seconds: float) -> None:
+        with self.paused():
+            self._harness.sleep(seconds)
 
     @contextlib.contextmanager
     def faulty(self, part: str, fault: object) -> Iterator[None]:

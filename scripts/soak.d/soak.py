@@ -12,7 +12,7 @@ from pathlib import Path
 from random import Random
 from typing import NoReturn
 
-from disasters import lose_most_replicas, return_to_snapshot, start_clone
+from disasters import lose_most_replicas, return_one_to_image, return_to_snapshot, start_clone
 from gray_failures import NEED_LIBRARY, NEED_NAMESPACE
 from harness import Harness
 from network import isolate
@@ -145,6 +145,7 @@ def soak(world: World, pairs: Pairs, options: argparse.Namespace) -> None:
     harness.join([replicas])
     has_disasters, recovers = not options.no_disasters, not options.no_recovery
     for is_wanted, what, run in (
+        (has_disasters, "returning one node to an image", return_one_to_image),
         (has_disasters, "returning the disks to a snapshot", return_to_snapshot),
         (has_disasters, "starting a clone that saves to the same bucket", start_clone),
         (recovers, "recovering an oracle that has missed a move", recover_after_missed_move),
