@@ -22,9 +22,15 @@ serve() {
 	{ [ ! -e "$cluster" ] || cluster_down; } && cluster=$trash/$1 && cluster_up "${2:--a}"
 }
 
+# The samples have keys of Debian 12's ICU. With another one, they need the remedy of ddb-pg-collations(7).
+follow_icu() {
+	ddb-route -c 'PRAGMA integrity_check' 2>&1 | grep 'was built with collation version' || return 0
+	psql -Xq "$DDB_PG" -c 'ALTER DATABASE ddb REFRESH COLLATION VERSION'
+}
+
 # answers_as_then SAMPLE
 answers_as_then() {
-	ddb-route --no-header <"$1/sqlite.sql" >now && test_cmp "$1/sqlite.out" now &&
+	follow_icu && ddb-route --no-header <"$1/sqlite.sql" >now && test_cmp "$1/sqlite.out" now &&
 		{ [ ! -e "$1/pg.sql" ] || { psql -XAtq --set=ON_ERROR_STOP=1 "$DDB_PG" <"$1/pg.sql" >now && test_cmp "$1/pg.out" now; }; }
 }
 
@@ -41,10 +47,11 @@ for sample in "$top"/t/stored/*.tar.zst; do
 		takes_writes --data "$name/one"
 	'
 	# Upkeep starts after the feed has been compared, because it may change definitions and rows.
-	test_expect_success "$name: a killed cluster" 'serve "$name/cluster" -A && answers_as_then "$name"'
+	test_expect_success "$name: a killed cluster starts" 'serve "$name/cluster" -A'
 	[ ! -e "$name/cursor" ] || test_expect_success "$name: a feed goes on from its cursor" '
 		ddb-changes --cursor "$name/cursor" --once >now && grep -vw resolved now | test_cmp "$name/changes.out" -
 	'
+	test_expect_success "$name: a killed cluster" 'answers_as_then "$name"'
 	# Later releases note the addresses of the oracles, so on our ports the cluster counts as a copy.
 	timeline=''
 	if [ "$name" = 9988946f ]; then

@@ -17,7 +17,7 @@ with connection.cursor() as cursor:
                 "  ",
                 column.name,
                 see.data_types_reverse[column.type_code],
-                column.internal_size,
+                column.internal_size or column.display_size or column.precision or -1,  # as psycopg2 reports it
                 "NULL" if column.null_ok else "NOT NULL",
             )
         lines = []
