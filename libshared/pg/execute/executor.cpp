@@ -95,11 +95,7 @@ Tag Executor::run_sql(const Statement& statement, std::span<const sql::Parameter
     if (auto begun = transaction_.begin_implicit(); !begun) return std::unexpected(begun.error());
   }
   const bool own = !transaction_.is_open() && !connection_->is_running();
-  if (!own) return run_in_transaction(statement, parameters, rows);
-  // The client's encoding may lack a character of RETURNING, which has to undo the change. So its rows go out before the commit.
-  if (changes_rows(statement) && !statement.written.columns.empty() && !state_.settings.encoding().is_utf8())
-    return atomically(true, [&] { return run_in_transaction(statement, parameters, rows); }, &rows);
-  return run_alone(statement, parameters, rows);
+  return own ? run_alone(statement, parameters, rows) : run_in_transaction(statement, parameters, rows);
 }
 
 /// A function may turn the statement's transaction into the implicit one (routine/client_host.hpp), which the session does not repeat.

@@ -322,8 +322,8 @@ TEST_CASE("a change whose result cannot be sent has no effect, or says that it h
     CHECK(rows(first, "SELECT n FROM t") == "0");
   }
   REQUIRE(does(second, "SET client_encoding = 'LATIN1'"));
-  CHECK(rows(second, "UPDATE t SET n = n + 1 RETURNING w").starts_with("E 22P05"));
-  CHECK(rows(first, "SELECT n FROM t") == "0");
+  CHECK(rows(second, "UPDATE t SET n = n + 1 RETURNING w").starts_with("E 40003"));
+  CHECK(rows(first, "SELECT n FROM t") == "1");
   REQUIRE(does(first, "CREATE TABLE loose (n INT, anything); INSERT INTO loose VALUES (0, 1), (0, 'x')"));
   const std::string said = first.ask(parse("", "UPDATE loose SET n = 1 RETURNING anything") +
                                      bound("", "", {}, Format::text, Format::binary) + execute("") + sync_point());
