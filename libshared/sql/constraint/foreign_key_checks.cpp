@@ -196,12 +196,16 @@ void ForeignKeyChecks::use_schema(const Schema& schema) {
   if (immediate_.empty()) return;
   std::set<std::string> kept;
   for (const ForeignKey& key : foreign_keys(schema))
-    if (is_immediate(key)) kept.insert(client_name_of(key));
+    if (std::string name = client_name_of(key); immediate_.contains(name)) kept.insert(std::move(name));
   immediate_ = std::move(kept);
 }
 
+/// The name comes without its schema. If several keys have it, all wait, so that no valid transaction fails.
 bool ForeignKeyChecks::is_immediate(const ForeignKey& key) const {
-  return !immediate_.empty() && !key.beyond && immediate_.contains(client_name_of(key));
+  if (immediate_.empty() || key.beyond) return false;
+  const std::string name = client_name_of(key);
+  const auto has_name = [&](const auto& entry) { return !entry.second.beyond && client_name_of(entry.second) == name; };
+  return immediate_.contains(name) && std::ranges::count_if(index_->keys, has_name) == 1;
 }
 
 void ForeignKeyChecks::read_keys() {
