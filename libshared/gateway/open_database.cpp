@@ -49,6 +49,7 @@ OpenDatabase::~OpenDatabase() = default;
 Result<void> OpenDatabase::open(const client::KvClient& kv, sql::CatalogOptions options) {
   kv_.emplace(kv).confine_to(proto::database_of_meta_key(version_key_));
   sleep_ = options.sleep;
+  const bool serves_clients = !options.address.empty();
   options.is_adopted = [this] { return is_adopted() || !file_settings_.paths.empty(); };  // also while its tables arrive
   options.refresh_interval = std::max(options.refresh_interval, rest_interval);
   // Before the catalog's requests, so that they leave together. The first tick finds what these miss until it is open.
@@ -69,7 +70,8 @@ Result<void> OpenDatabase::open(const client::KvClient& kv, sql::CatalogOptions 
     return client::row_locks(cluster_, fibers_, {}, awaited_locks_max, awaited);
   };
   tick_later();
-  doubt_gates(*meta_, *catalog_);  // last, because the watch reports later locks only to an open catalog
+  // It comes last, because the watch reports later locks only to an open catalog. A short process saves the request.
+  if (serves_clients) doubt_gates(*meta_, *catalog_);
   return {};
 }
 
