@@ -175,11 +175,11 @@ is_closed() {
 if command -v psql >/dev/null; then
 	. "$top/t/lib/page_files.sh"
 	test_expect_success 'the cluster of ddb-up(1) asks for passwords, also after a start without DDB_CERTS' '
-		mkdir page && cd page && page_files ddb-up.1 && cluster=$PWD/safe && export DDB_BASEPORT="$(cluster_free_base)" &&
+		mkdir page && cd page && page_files ddb-up.1 && cluster=$PWD/safe && DDB_BASEPORT=$(cluster_free_base) && export DDB_BASEPORT &&
 		. ./with-keys && test_within 30 is_closed &&
 		ddb-down safe && unset DDB_CERTS && ddb-up safe && is_closed &&
 		ddb-down safe && mv keys away && test_expect_code 69 ddb-up safe 2>err && grep "no longer in" err &&
-		DDB_CERTS= ddb-up safe && logs_in wrong && ddb-down safe
+		DDB_CERTS="" ddb-up safe && logs_in wrong && ddb-down safe
 	'
 else
 	test_skip 'the cluster of ddb-up(1) asks for passwords' 'no psql'
