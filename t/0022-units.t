@@ -46,7 +46,7 @@ test_expect_success 'all files can be compiled singly, or none' '
 test_expect_success 'a build counts the units that it has to compile, and fails when make does' '
 	mkdir counted && sed -n "/^say =/p" "$top/Makefile" >counted/Makefile &&
 	printf "%s\n\t%s\n" "%.o:" "\$(call say,CXX,\$@) touch \$@" "broken: a.o" "@echo linking && false" >>counted/Makefile && touch counted/b.o &&
-	(cd counted && MAKEFLAGS= MAKELEVEL= "$top/scripts/build" a.o b.o c.o) >said && test "$(grep -o "^[0-9]* of [0-9]*" said | xargs)" = "1 of 2 2 of 2" &&
+	(cd counted && env -u MAKEFLAGS -u MAKELEVEL "$top/scripts/build" a.o b.o c.o) >said && test "$(grep -o "^[0-9]* of [0-9]*" said | xargs)" = "1 of 2 2 of 2" &&
 	(cd counted && test_expect_code 2 "$top/scripts/build" broken) >said && grep -x linking said
 '
 

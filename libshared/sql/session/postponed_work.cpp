@@ -158,7 +158,8 @@ void PostponedList::follow(const Table& was, const Schema& now) {
 
 void PostponedList::follow_types(const ParsedStatement& alter, std::string_view table) {
   if (!concerns(table)) return;
-  for (const TokenSpan part : split_row(alter, {alter.head.name.last, alter.tokens.size()})) {
+  const TokenSpan changes{alter.head.name.last, alter.all().last};
+  for (const TokenSpan part : split_row(alter, changes)) {
     const auto wanted = parse_alter_table("ALTER TABLE t " + std::string{alter.cut(part)});
     if (!wanted || wanted->change != AlterTable::Change::type) continue;
     for (size_t i = 0; i < all_.size(); ++i)
