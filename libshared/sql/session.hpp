@@ -162,7 +162,7 @@ class Session {
   Result<void> mind(bool foreign_keys, bool triggers, uint64_t by = everybody, bool as_replica = false);
   /// SET CONSTRAINTS ALL: looks at the deferred foreign keys now, and from now on after each statement; or at the commit again.
   SqlResult<void> defer_constraints(bool defer);
-  /// The same for one UNIQUE by its name; that of a foreign key lets all of them wait for the commit, or does nothing.
+  /// The same for one UNIQUE by its name; that of a foreign key lets all of them wait for the commit, or this one no longer.
   SqlResult<void> defer_constraint(std::string_view constraint, bool defer);
   /// Fails as COMMIT would because of a deferred constraint, and changes nothing.
   SqlResult<void> check_deferred();
