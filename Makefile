@@ -268,8 +268,13 @@ sqlite: all $(PINNED_SQLITE)
 	$(Q)install -m 644 $(PINNED_SQLITE) build/lib
 
 NEWER_GRAMMAR := build/grammar/lib/libpg_query.a
-$(NEWER_GRAMMAR): scripts/fetch-grammar
-	$(call say,FETCH,$@) scripts/fetch-grammar build/grammar
+$(NEWER_GRAMMAR): scripts/fetch-trixie
+	$(call say,FETCH,$@) scripts/fetch-trixie libpg-query-dev $@
+
+# Debian 13's shared library needs that system's glibc, but its static one does not.
+build/trixie-sqlite/lib/libsqlite3.so.0: scripts/fetch-trixie
+	$(call say,FETCH,$@) scripts/fetch-trixie libsqlite3-dev $(@D)/libsqlite3.a
+	$(Q)$(CXX) -shared -o $@ -Wl,-soname,$(@F),-Bsymbolic,--whole-archive $(@D)/libsqlite3.a -Wl,--no-whole-archive -lm
 
 # The gateway and the unit tests of SQL, linked again with that SQLite and that grammar as far as they have been fetched. Tests take them
 # with BUILD=build/newer.

@@ -9,11 +9,10 @@ import sys
 from pathlib import Path
 
 HERE = Path(__file__).parent
-dialect, kind, largest = sys.argv[1], sys.argv[2], int(sys.argv[3])
-is_sqlite = dialect == "sqlite"
+is_sqlite = sys.argv[1:2] == ["sqlite"]
 
 
-def thresholds():
+def thresholds(kind):
     section = None
     for line in (HERE / "thresholds.txt").read_text().splitlines():
         if line.startswith("["):
@@ -142,10 +141,15 @@ def lengths(n):
     yield "SELECT id FROM t ORDER BY s DESC, id LIMIT 2"
 
 
-statements = {"rows": rows, "values": values, "terms": terms, "bytes": lengths}[kind]
-print("PRAGMA foreign_keys = ON;" if is_sqlite else "SET client_min_messages = warning;")
-steps = (-1, 0, 1) if os.environ.get("DDB_TEST_LONG") else (-1, 1)
-for size in sorted({threshold + step for threshold in thresholds() if threshold <= largest for step in steps}):
-    print(f"SELECT 'size', {size}; DROP TABLE IF EXISTS child; DROP TABLE IF EXISTS t;")
-    for statement in statements(size):
-        print(statement if statement.endswith("\n") else statement + ";")
+def main(kind, largest):
+    statements = {"rows": rows, "values": values, "terms": terms, "bytes": lengths}[kind]
+    print("PRAGMA foreign_keys = ON;" if is_sqlite else "SET client_min_messages = warning;")
+    steps = (-1, 0, 1) if os.environ.get("DDB_TEST_LONG") else (-1, 1)
+    for size in sorted({threshold + step for threshold in thresholds(kind) if threshold <= largest for step in steps}):
+        print(f"SELECT 'size', {size}; DROP TABLE IF EXISTS child; DROP TABLE IF EXISTS t;")
+        for statement in statements(size):
+            print(statement if statement.endswith("\n") else statement + ";")
+
+
+if __name__ == "__main__":
+    main(sys.argv[2], int(sys.argv[3]))

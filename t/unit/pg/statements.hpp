@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <fstream>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,67 +11,13 @@ namespace ddb::pg {
 
 /// The tables and their rows.
 inline const std::vector<std::string>& tables_of_statements() {
-  static const std::string columns =
-      "id serial PRIMARY KEY, i integer, s smallint, b bigint, p numeric(10,2), n numeric, f double precision, t text, v "
-      "varchar(10), "
-      "o boolean, d date, ts timestamp, iv interval, j jsonb, tz timestamptz, tm time, a int[], x text[]";
-  static const std::string digits =
-      "(1, 1.50, 1234567890123456.789, 1.5), (2, 10, -0.1, 2), (3, -3.000, 0, NULL), "
-      "(4, 12345678901234567890.123456789, 10, 10), (5, NULL, NULL, 5), (6, 9.99, 10.000000, 9.99), "
-      "(7, 12345678901234567890.123456780, 2, 7)";
-  // NOLINTBEGIN(bugprone-suspicious-missing-comma): long statements take several lines
-  static const std::vector<std::string> tables{
-      "CREATE TABLE m (" + columns + ")",
-      "INSERT INTO m (i, s, b, p, n, f, t, v, o, d, ts, iv, j, tz, tm, a, x) VALUES "
-      "(7, 3, 9000000000, 0.10, 12.345, 2.5, 'Apple', 'x_y', true, '2024-02-29', '2024-02-29 12:34:56', '1 day 02:03:04', "
-      "'{\"a\": 1, \"b\": [1, 2]}', '2024-02-29 12:34:56+00', '01:02:03', '{1,2,3}', '{a,\"b c\",NULL}'), "
-      "(-7, 2, 5, 0.20, 100, -3.5, 'apple', 'X%Y', false, '2023-12-31', '2023-12-31 23:59:59.5', '30 hours', '{\"a\": \"1\", "
-      "\"b\": null}', '2023-07-01 00:00:00+02', '23:59:59.25', '{}', '{}'), "
-      "(NULL, NULL, 1, 99999.80, 0.001, 0.5, 'ÄPFEL', '', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL), "
-      "(2, -1, NULL, NULL, NULL, NULL, NULL, NULL, true, '2024-01-01', '2024-01-01', '1 mon', '{\"b\": {\"c\": true}}', "
-      "'2024-01-01 "
-      "00:00+00', '12:00', '{2,NULL}', '{x}')",
-      "CREATE TABLE u (k int PRIMARY KEY, w text NOT NULL, x numeric(6,3), m int)",
-      "INSERT INTO u VALUES (1, 'one', 1.5, 1), (2, 'two', 2.25, 1), (7, 'seven', NULL, 2), (8, 'Eight', 0, NULL)",
-      "CREATE TABLE e (id int PRIMARY KEY, n numeric UNIQUE, w numeric(22,6), q decimal DEFAULT 1.50, p numeric(10,2))",
-      "CREATE INDEX e_w ON e (w DESC, n)", "INSERT INTO e (id, n, w, p) VALUES " + digits,
-      "CREATE TABLE c (id int, a char(5), b char(3), t text)", "INSERT INTO c VALUES (1, 'ab', 'x', 't  '), (2, NULL, 'yy', 'u')",
-      // A shop, as applications have it.
-      "CREATE TABLE author (id int PRIMARY KEY, name text NOT NULL, land varchar(2), born date, mentor int, active boolean, "
-      "meta jsonb, tags text[])",
-      "INSERT INTO author VALUES (1, 'Ada', 'uk', '1975-12-10', NULL, true, '{\"n\": 1, \"l\": [1, 2]}', '{math,verse}'), "
-      "(2, 'bo', 'se', '1988-02-29', 1, false, '{\"n\": 2, \"o\": {\"k\": \"v\"}}', '{}'), "
-      "(3, 'Cy', 'uk', NULL, 1, NULL, NULL, NULL), (4, 'Di', NULL, '2001-07-01', 3, true, '{\"l\": []}', '{verse}')",
-      "CREATE TABLE book (id int PRIMARY KEY, author_id int REFERENCES author (id), title text NOT NULL, price numeric(8,2), "
-      "pages smallint, stars double precision, issued timestamp, marks int[])",
-      "INSERT INTO book VALUES (1, 1, 'Notes', 9.50, 120, 4.5, '2020-01-31 10:00', '{3,1,2}'), "
-      "(2, 1, 'loops', 20.00, 80, NULL, '2021-06-15 00:00', '{}'), (3, 2, 'Fjord', NULL, 300, 3.25, NULL, '{2,NULL}'), "
-      "(4, 3, 'a_b', 9.50, NULL, 4.5, '2020-01-01 23:30:15', NULL), (5, NULL, 'Anon', 100.10, 7, -1, '2023-12-31 12:00', '{5}')",
-      "CREATE TABLE sale (id bigint PRIMARY KEY, book_id int, area text, qty int NOT NULL, paid numeric(10,2), sold date)",
-      "INSERT INTO sale VALUES (1, 1, 'N', 2, 19.00, '2024-01-01'), (2, 1, 'S', 1, 9.10, '2024-01-02'), "
-      "(3, 2, 'N', 5, 100.00, '2024-01-02'), (4, 3, NULL, 1, NULL, '2024-02-10'), (5, 1, 'N', -1, -9.50, NULL), "
-      "(6, NULL, 'S', 3, 0.20, '2024-03-31')",
-      "CREATE VIEW shelf AS SELECT b.id, b.title, a.name, b.price * 2 AS twice FROM book b LEFT JOIN author a ON a.id = "
-      "b.author_id",
-      "CREATE TABLE \"Post\" (id int PRIMARY KEY, \"authorId\" int, \"Title\" text, \"order\" int, \"createdAt\" timestamptz)",
-      "INSERT INTO \"Post\" VALUES (1, 1, 'Hi', 2, '2024-05-01 08:00+00'), (2, 1, 'It''s', NULL, '2024-05-02 23:30+00'), "
-      "(3, 2, NULL, 1, NULL)",
-      // Columns of one name and different types, for USING and NATURAL.
-      "CREATE TABLE lhs (k int, v text, x int)",
-      "INSERT INTO lhs VALUES (1, 'a', 10), (2, 'b', 20), (2, 'c', NULL), (NULL, 'd', 40)",
-      "CREATE TABLE rhs (k bigint, v varchar(5), y numeric(4,1))",
-      "INSERT INTO rhs VALUES (2, 'b', 0.5), (3, 'c', 10), (NULL, 'd', NULL)", "CREATE TABLE mid (z text, k numeric(3,1))",
-      "INSERT INTO mid VALUES ('p', 1), ('q', 3), ('r', 4.5)",
-      // A graph with a cycle.
-      "CREATE TABLE edge (src int, dst int, cost numeric(4,1), PRIMARY KEY (src, dst))",
-      "INSERT INTO edge VALUES (1, 2, 1.5), (2, 3, 2), (3, 1, 0.1), (1, 3, 10), (3, 4, NULL)",
-      // For changes. No serial: a rollback does not return its values.
-      "CREATE TABLE stock (sku text PRIMARY KEY, qty int NOT NULL DEFAULT 0 CHECK (qty >= 0), price numeric(6,2) DEFAULT 1.5, "
-      "note varchar(5), code int UNIQUE, gone boolean DEFAULT false)",
-      "INSERT INTO stock VALUES ('a', 5, 2.50, 'x', 1, false), ('b', 0, NULL, NULL, 2, true), ('c', 12, 10.00, 'yy', NULL, NULL)",
-      "CREATE TABLE journal (n int, what text DEFAULT 'none', sum numeric, at timestamp, doc jsonb, list int[])",
-      "INSERT INTO journal VALUES (1, 'first', 1.10, '2024-01-01', '{\"a\": 1}', '{1,2}')"};
-  // NOLINTEND(bugprone-suspicious-missing-comma)
+  static const std::vector<std::string> tables = [] {
+    std::vector<std::string> out;
+    std::ifstream file{"t/unit/pg/answer_tables.txt"};
+    for (std::string line; std::getline(file, line);)
+      if (!line.starts_with("--")) out.push_back(line);
+    return out;
+  }();
   return tables;
 }
 
