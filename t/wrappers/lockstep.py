@@ -217,6 +217,10 @@ class Lockstep:
                 send, acting = functools.partial(wrapper.carry, self, send), acting + [wrapper]
         return text, send, acting
 
+    def with_refusal(self, answer):
+        is_refusal = answer.state and any(wrapper.refusal and wrapper.refusal in answer.message for wrapper in self.wrappers)
+        return answer._replace(state=REFUSED) if is_refusal else answer
+
     def step(self, text, plain=None, progress=0):
         """`plain` is the peer's answer without wrappers. A wrapped form counts only if the peer fails or succeeds as it did then."""
         for wrapper in self.wrappers:
@@ -228,13 +232,13 @@ class Lockstep:
 
         def keeps(answer):
             if answer.state == plain.state:
-                ours.append(send(self.ours, sent))
+                ours.append(self.with_refusal(send(self.ours, sent)))
             return bool(ours) and ours[0].state != REFUSED
 
         if acting:
             peers = self.on_trial(self.peer, lambda: send(self.peer, sent), keeps)
         if not ours:
-            sent, acting, ours = text, [], [self.ours.send(text)]
+            sent, acting, ours = text, [], [self.with_refusal(self.ours.send(text))]
         if ours[0].state == REFUSED:
             peers = self.peer.send("an error, which ends a transaction block as the refusal has")
         elif not acting:

@@ -77,14 +77,15 @@ def renamed(text, names):
 
 def lifted(text, mark):
     """The text with parameters in the place of its constants, and these. Equal ones share a parameter, as GROUP BY needs."""
-    out, constants, before, in_keys, in_modifier = [], [], "", False, False
+    out, constants, before, in_keys, in_modifier, in_target = [], [], "", False, False, False
     for kind, token in tokens(text):
         if kind in ("space", "comment"):
             out.append(" ")
             continue
         word = token.lower()
-        is_position = in_keys and before in ("by", ",")
-        if kind == "string" or (kind == "number" and re.fullmatch(r"[\d.]{1,15}", token) and not is_position and not in_modifier):
+        is_value = re.fullmatch(r"[\d.]{1,15}", token) and not in_modifier and not (in_keys and before in ("by", ","))
+        in_target = word == "conflict" or (in_target and word != "do")
+        if not in_target and (kind == "string" or (kind == "number" and is_value)):
             constants += [token] * (token not in constants)
             token = f"{mark}{constants.index(token) + 1}"
             if kind == "string" and before in TYPES_OF_LITERALS:

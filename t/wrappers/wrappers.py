@@ -18,6 +18,7 @@ class Wrapper:
     """Each pass has its own copy. `share` is the least part of the statements that must have been judged under it."""
 
     changes_rows = False
+    refusal = None  # a part of the message with which ddb refuses a statement because of it, if the SQLSTATE is not 0A000
 
     def __init__(self, name, share, *, only=None, needs=(), **options):
         self.name, self.share, self.needs = name, share, needs
@@ -159,6 +160,20 @@ class Interlude(Wrapper):
         run.disconnect()
         self.has_acted = self.act(run) is not False
         run.connect()
+        if run.is_postgresql and not run.loaded_copy:
+            self.align_sequences(run)
+
+    @staticmethod
+    def align_sequences(run):
+        """A gateway takes numbers in blocks, so a sequence may skip some. It must never go back."""
+        listing = (
+            "SELECT format('%I.%I', schemaname, sequencename), last_value, sign(increment_by) FROM pg_sequences "
+            "WHERE last_value IS NOT NULL AND NOT cycle"
+        )
+        ours = {name: last for name, last, _ in run.cluster.administer(listing, database=run.database)[0].rows}
+        for name, last, direction in run.postgresql.administer(listing, database=run.database)[0].rows:
+            if name in ours and (int(ours[name]) - int(last)) * int(direction) > 0:
+                run.administer(f"SELECT setval($${name}$$, {last})")
 
     def affects(self, run, text):
         return self.has_acted
@@ -210,6 +225,8 @@ def split(run):
 
 class Placed(Wrapper):
     """Moves each table by a PRAGMA, which takes a superuser. It refuses some kinds of tables."""
+
+    refusal = "is the tenant of table"
 
     def created(self, run, table):
         for column in run.columns(table)[:2][-1:]:
@@ -336,7 +353,7 @@ class Filled(Wrapper):
 
 
 class Parameters(Wrapper):
-    """PostgreSQL tells the type and the binary form of each constant."""
+    """PostgreSQL tells the type and the binary form of each constant. Without ddb.strict, ddb infers some types otherwise."""
 
     def open(self, run):
         self.encoder = PgClient(run.postgresql.ports.address("postgres")) if run.is_postgresql else None
@@ -454,6 +471,11 @@ def sqlite_in(folder):
     return {"library": TESTS.parent / "build" / folder / "lib/libsqlite3.so.0"}
 
 
+# Unless a schema has grants, ddb-dump leaves owners and rights out.
+DUMP_AND_LOAD = (
+    "ddb-route --database {database} -c 'GRANT USAGE ON SCHEMA public TO PUBLIC' && "
+    "ddb-dump --database {database} | ddb-route --database {copy}"
+)
 IDLE_FUNCTION = "CREATE FUNCTION public.idle() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RETURN coalesce(new, old); END $$"
 
 
@@ -476,16 +498,16 @@ WRAPPERS = [
     Policy("policy", 0.2, needs=["owner"]),
     OnEachTable("before-trigger", 0.2, first={POSTGRESQL: [IDLE_FUNCTION]}, steps=idle_triggers("BEFORE")),
     OnEachTable("after-trigger", 0.2, first={POSTGRESQL: [IDLE_FUNCTION]}, steps=idle_triggers("AFTER")),
-    SecondConnection("second-connection", 0.4),
     Interlude("pg_dump", 0.2, only=POSTGRESQL, act=pg_dump(into_postgresql=False)),
     Interlude("pg_dump-into-postgresql", 0.2, only=POSTGRESQL, act=pg_dump(into_postgresql=True)),
-    Interlude("ddb-dump", 0.2, act=copy_by("ddb-dump --database {database} | ddb-route --database {copy}")),
+    Interlude("ddb-dump", 0.2, act=copy_by(DUMP_AND_LOAD)),
     Interlude(
         "backup", 0.2, act=copy_by("ddb-backup full backup && ddb-backup restore --database {database} --as {copy} backup")
     ),
     Interlude("template", 0.2, act=copy_by(None)),
     Interlude("restart", 0.2, act=lambda run: run.cluster.restart()),
     Interlude("split", 0.2, act=split),
+    SecondConnection("second-connection", 0.4),
     Partition("partition", 0.2, only=POSTGRESQL),
     Partitioned("partitioned", 0.1, only=POSTGRESQL),
     BehindView("view", 0.1),
@@ -496,7 +518,7 @@ WRAPPERS = [
     Filled("filled-in-batches", 0.01, batches="force"),
     Locking("locking", 0.02, only=POSTGRESQL),
     Uncommitted("uncommitted", 0.1),
-    Parameters("parameters", 0.15, binary=False),
+    Parameters("parameters", 0.15, needs=["strict"], binary=False),
     Parameters("binary-parameters", 0.15, only=POSTGRESQL, binary=True),
     Cursor("cursor", 0.2, only=POSTGRESQL),
     InFunction("function", 0.3, only=POSTGRESQL),
