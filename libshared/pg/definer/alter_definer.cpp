@@ -79,6 +79,19 @@ std::optional<sql::KeySequence> kept_sequence(const AlterCommand::Action& action
   return kept;
 }
 
+/// Refuses DROP NOT NULL of an identity, or of a column of the primary key.
+void check_may_be_null(const sql::Table& table, const std::string& alter) {
+  const auto wanted = sql::parse_alter_table(alter);
+  const bool drops = wanted && wanted->change == sql::AlterTable::Change::drop_not_null;
+  const sql::Column* const column = drops ? table.find_column(wanted->name) : nullptr;
+  if (column == nullptr) return;
+  if (sql::identity_of(*column) != sql::Identity::none)
+    stop("42601", fmt::format("column \"{}\" of relation \"{}\" is an identity column", column->name, table.name));
+  for (const IndexView& index : indexes_of(table))
+    if (index.primary && std::ranges::count(std::span{index.columns}.first(index.keys), column->id, &sql::KeyColumn::column) > 0)
+      stop("42P16", fmt::format("column \"{}\" is in a primary key", column->name));
+}
+
 /// False: the plain statement has to run, which words what is wrong.
 bool can_have_key(const sql::Schema& schema, const sql::AddPrimaryKey& key) {
   uint64_t next_id = schema.next_id;
@@ -136,6 +149,7 @@ void AlterDefiner::act(const AlterCommand& command, const AlterCommand::Action& 
   const bool temporary = command.table.starts_with(temporary_prefix);
   const auto schema = schema_with(command.table);
   const auto* table = schema->find_table(command.table);
+  if (action.relaxes_column && table != nullptr) check_may_be_null(*table, action.sql);
   std::string sql = action.sql;
   std::string constraint = called;
   // What has no name of its own is called as its table is, schema and all.

@@ -10,6 +10,7 @@
 #include "sql/parse/sources.hpp"
 #include "sql/read/virtual_table.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/stored_names.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
@@ -42,6 +43,13 @@ const Table* table_extended_by(const ParsedStatement& s, const Schema& schema) {
 bool creates_table_of_sqlite(const ParsedStatement& s) {
   if (s.head.tag != "CREATE TABLE" || s.head.object.empty()) return false;
   return is_statistics_table(s.head.object.back()) || same_name(s.head.object.back(), "sqlite_sequence");
+}
+
+/// ALTER TABLE t VALIDATE CONSTRAINT name
+bool is_validation(const ParsedStatement& s) {
+  const size_t verb = s.head.name.last;
+  return s.head.tag == "ALTER TABLE" && s.is(verb, "VALIDATE") && s.is(verb + 1, "CONSTRAINT") && s.is_name(verb + 2) &&
+         verb + 3 == s.tokens.size();
 }
 
 Executed answer_of(const ParsedStatement& s, const SqlResult<void>& done) {
@@ -150,6 +158,7 @@ Executed DefinitionRunner::define(const ParsedStatement& s, std::span<const Para
   auto altered = parse_deferred_unique(s);
   if (!altered) altered = parse_alter_table(s.text);
   if (altered) return answer_of(s, alter(s, *altered));
+  if (is_validation(s)) return commands_.atomically([&] { return validate(s); });
   if (const auto key =
           block_.is_open() ? parse_add_primary_key(ddl) : std::nullopt) {  // it moves the rows while others write them
     uint64_t next_id = schema->next_id;
@@ -203,7 +212,12 @@ SqlResult<void> DefinitionRunner::check_beside_postponed(const ParsedStatement& 
       TableDescriptor::decode(s, s.head.added).primary_key().primary || (s.is(verb, "REBUILD") && s.is(verb + 1, "ADD"));
   if (adds_key && postponed.adds_key_to(table.name))
     return refuse(SqlState::invalid_table_definition, "table \"" + table.name + "\" has more than one primary key");
-  if (!s.is_any(verb, {"RENAME", "DROP"}) || parse_alter_table(s.text) || !postponed.redefines(table.name)) return {};
+  const auto wanted = parse_alter_table(s.text);
+  if (wanted && wanted->change == AlterTable::Change::drop_not_null && postponed.adds_key_with(table.name, wanted->name))
+    return refuse(SqlState::invalid_table_definition, "column \"" + wanted->name + "\" is in a primary key");
+  if (wanted && wanted->change == AlterTable::Change::add_check && !postponed.statement_of_key(table, wanted->name).empty())
+    return refuse(SqlState::duplicate_object, "such a constraint already exists: " + wanted->name);
+  if (!s.is_any(verb, {"RENAME", "DROP"}) || wanted || !postponed.redefines(table.name)) return {};
   return std::unexpected(to_sql_error(
       {SqlState::feature_not_supported,
        fmt::format("cannot change the names in table {}: its SET DEFINITION waits for a key that the commit adds", table.name),
@@ -243,6 +257,26 @@ SqlResult<void> DefinitionRunner::carry_out(const KeyDuties& duties) {
     if (*orphans > 0) return std::unexpected(to_sql_error(check.error));
   }
   return {};
+}
+
+/// Adds a constraint that is NOT VALID again, which checks the rows. It may be a key that waits for the commit.
+Executed DefinitionRunner::validate(const ParsedStatement& s) {
+  const auto schema = txn_.present_schema();
+  const Table* const table = target_of("ALTER TABLE", s, *schema);
+  if (table == nullptr) return refuse(no_such_table(s.head.object.back()));
+  const std::string name = s.name(s.tokens.size() - 1), alter = "ALTER TABLE main." + quote_name(table->name);
+  std::string add = block_.postponed().statement_of_key(*table, name);
+  for (const NamedConstraint& one : named_constraints(*table, foreign_keys(*schema, *table)))
+    if (same_name(one.name, name) || same_name(name_within(*table, one.name), name))
+      add = fmt::format("{} ADD {}", alter, parse_statement(table->sql).cut(one.text));
+  if (add.empty()) return refuse(no_such_object(SqlState::undefined_object, "constraint", name));
+  const std::string valid = parse_alter_table(add) ? with_validity(add, true) : add;  // other forms cannot be NOT VALID
+  const auto wanted = valid != add ? parse_alter_table(valid) : std::nullopt;
+  if (!wanted) return result_of(s);
+  if (auto checked = checker_.check(*wanted, checker_.hold_reads()); !checked) return std::unexpected(checked.error());
+  for (const std::string& step : {alter + " DROP CONSTRAINT " + quote_name(wanted->name), valid})
+    if (auto done = define(parse_statement(step)); !done) return done;
+  return result_of(s);
 }
 
 /// A CHECK that is NOT VALID gets exceptions only if it needs them, because they take a schema level.
@@ -297,8 +331,7 @@ SqlResult<void> DefinitionRunner::postpone(const ParsedStatement& s, const std::
     if (auto checked = checker_.check(*constraint, checker_.hold_reads()); !checked) return checked;
   const Table* const found = work_.schema()->find_table(table);
   if (found == nullptr) return refuse(no_such_table(table));
-  block_.postponed().add_statement(s, found->name);
-  return {};
+  return with_sqlstate(block_.postponed().add_statement(s, *found, *work_.schema()));
 }
 
 /// A foreign key and a whole definition may need a postponed key. A postponed definition would undo the changes that overtake it.

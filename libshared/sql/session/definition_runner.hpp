@@ -44,6 +44,7 @@ class DefinitionRunner : private SessionContext {
   Executed apply_plain(const ParsedStatement& s);
   Executed apply_with_duties(const ParsedStatement& s, const KeyDuties& duties);
   SqlResult<void> carry_out(const KeyDuties& duties);
+  Executed validate(const ParsedStatement& s);
   SqlResult<void> alter(const ParsedStatement& s, const AlterTable& wanted);
   SqlResult<void> alter_alone(const ParsedStatement& s, const AlterTable& wanted);
   SqlResult<void> alter_in_block(const ParsedStatement& s, const AlterTable& wanted);

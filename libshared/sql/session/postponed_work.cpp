@@ -7,6 +7,7 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/schema/twin_names.hpp"
+#include "sql/schema_text/stored_names.hpp"
 
 namespace ddb::sql {
 
@@ -39,6 +40,10 @@ std::string name_of_added_key(const PostponedWork& work) {
   }
   const ParsedStatement s = parse_statement(work.ddl);
   return s.is(s.head.name.last + 1, "CONSTRAINT") ? s.name(s.head.name.last + 2) : work.table + "_pkey";
+}
+
+bool is_called(const Table& table, const std::string& stored, std::string_view name) {
+  return same_name(stored, name) || same_name(name_within(table, stored), name);
 }
 
 /// An ALTER TABLE ... ADD with this name for its constraint.
@@ -111,14 +116,27 @@ Result<std::string> PostponedWork::statement_for(const Schema& now) const {
   return request->members.empty() ? "" : request->text();
 }
 
-void PostponedList::add_statement(const ParsedStatement& s, const std::string& table) {
+Result<void> PostponedList::add_statement(const ParsedStatement& s, const Table& table, const Schema& schema) {
   std::string ddl{s.cut({0, s.tokens.size()})};
   if (s.head.kind == StatementKind::alter)  // a temporary table may take the name
-    ddl = "ALTER TABLE main." + quote_name(table) + " " + std::string{s.cut({s.head.name.last, s.tokens.size()})};
+    ddl = "ALTER TABLE main." + quote_name(table.name) + " " + std::string{s.cut({s.head.name.last, s.tokens.size()})};
   // The usual name of a foreign key is that of today's table and columns.
-  if (const auto wanted = parse_alter_table(ddl); wanted && wanted->change == AlterTable::Change::add_foreign_key)
-    ddl = with_constraint_name(ddl, wanted->name);
-  add({.ddl = std::move(ddl), .table = table});
+  if (const auto wanted = parse_alter_table(ddl); wanted && wanted->change == AlterTable::Change::add_foreign_key) {
+    // A definition that waits may drop the stored ones.
+    const auto stored =
+        redefines(table.name) ? std::vector<NamedConstraint>{} : named_constraints(table, foreign_keys(schema, table));
+    const auto is_taken = [&](const std::string& name) {
+      return !statement_of_key(table, name).empty() ||
+             std::ranges::any_of(stored, [&](const NamedConstraint& one) { return same_name(one.name, name); });
+    };
+    std::string name = wanted->name;
+    if (s.is(s.head.name.last + 1, "CONSTRAINT") && is_taken(name))
+      return fail(SqlState::duplicate_object, "such a constraint already exists: " + name);
+    for (int number = 1; is_taken(name); ++number) name = wanted->name + std::to_string(number);
+    ddl = with_constraint_name(ddl, name);
+  }
+  add({.ddl = std::move(ddl), .table = table.name});
+  return {};
 }
 
 void PostponedList::clear() {
@@ -134,6 +152,19 @@ bool PostponedList::concerns(std::string_view table) const {
 bool PostponedList::adds_key_to(std::string_view table) const {
   return std::ranges::any_of(
       all_, [&](const PostponedWork& work) { return same_name(work.table, table) && parse_add_primary_key(work.ddl); });
+}
+
+bool PostponedList::adds_key_with(std::string_view table, std::string_view column) const {
+  return std::ranges::any_of(all_, [&](const PostponedWork& work) {
+    const auto key = same_name(work.table, table) ? parse_add_primary_key(work.ddl) : std::nullopt;
+    return key && std::ranges::any_of(key->columns, [&](const std::string& one) { return same_name(one, column); });
+  });
+}
+
+std::string PostponedList::statement_of_key(const Table& table, std::string_view name) const {
+  for (const PostponedWork& work : all_)
+    if (same_name(work.table, table.name) && is_called(table, name_of_added_key(work), name)) return work.ddl;
+  return {};
 }
 
 bool PostponedList::redefines(std::string_view table) const {

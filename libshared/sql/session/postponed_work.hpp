@@ -30,14 +30,19 @@ class PostponedList {
   /// In the order in which it is to be done.
   const std::vector<PostponedWork>& all() const { return all_; }
   void add(PostponedWork work) { all_.push_back(std::move(work)); }
-  /// Adds an ALTER TABLE of this table, or the CREATE INDEX of one of its constraints.
-  void add_statement(const ParsedStatement& s, const std::string& table);
+  /// Adds an ALTER TABLE of this table, or the CREATE INDEX of one of its constraints. A foreign key without a name gets a free one.
+  /// Errors: its name is taken.
+  Result<void> add_statement(const ParsedStatement& s, const Table& table, const Schema& schema);
   void clear();
 
   /// True if a statement about this table waits.
   bool concerns(std::string_view table) const;
   /// True if an ADD PRIMARY KEY of this table waits.
   bool adds_key_to(std::string_view table) const;
+  /// True if that key has this column.
+  bool adds_key_with(std::string_view table, std::string_view column) const;
+  /// The statement of the key with this name that waits; empty: none.
+  std::string statement_of_key(const Table& table, std::string_view name) const;
   /// True if a SET DEFINITION of this table waits.
   bool redefines(std::string_view table) const;
 

@@ -8,6 +8,7 @@
 #include "sql/change/add_primary_key.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 #include "sql/session/integrity.hpp"
 
 namespace ddb::sql {
@@ -43,6 +44,50 @@ SqlError duplicate_error(const AlterTable& unique) {
   return to_sql_error(duplicate_key_error(std::move(key), "two rows have the same values"));
 }
 
+/// The terms of the parent's key that a foreign key refers to, with their collations. That key may wait for the commit.
+std::vector<std::string> parent_terms(const TableDescriptor::ForeignKey& key, const Table& parent,
+                                      const PostponedList& postponed) {
+  std::vector<std::string> terms;
+  for (const std::string& name : key.parent_columns) terms.push_back(quote_name(name));
+  const auto take = [&](const std::string& column, std::string term) {
+    if (key.parent_columns.empty()) terms.push_back(term);
+    for (size_t i = 0; i < key.parent_columns.size(); ++i)
+      if (same_name(key.parent_columns[i], column)) terms[i] = term;
+  };
+  for (const KeyColumn& part : parent.primary_key)
+    take(parent.column(part.column)->name, quote_name(parent.column(part.column)->name) + collate_clause(part));
+  for (const PostponedWork& work : postponed.all()) {
+    if (!same_name(work.table, parent.name) || !parse_add_primary_key(work.ddl)) continue;
+    const std::string list = key_terms(parse_statement(work.ddl));
+    const ParsedStatement s = parse_statement(list);
+    for (const TokenSpan term : split_row(s, s.all())) take(s.name(term.first), std::string{s.cut(term)});
+  }
+  return terms;
+}
+
+/// Finds a row without a parent, for a foreign key that waits for the commit: PRAGMA foreign_key_check does not know it yet.
+/// Empty: it is another constraint, or the key does not fit its parent, which its definition will report.
+std::string orphans_query(const AlterTable& added, const Schema& schema, const PostponedList& postponed) {
+  const Table* const child = added.change == AlterTable::Change::add_foreign_key ? schema.find_table(added.table) : nullptr;
+  if (child == nullptr) return {};
+  const TableDescriptor::ForeignKey key = decode_foreign_key(added.text);
+  const bool waits = postponed.concerns(child->name) || postponed.concerns(key.parent);
+  const Table* const parent = key.valid && waits ? schema.find_table(key.parent) : nullptr;
+  if (parent == nullptr) return {};
+  const std::vector<std::string> terms = parent_terms(key, *parent, postponed);
+  if (terms.size() != key.columns.size()) return {};
+  std::string values, equal, filled;
+  for (size_t i = 0; i < terms.size(); ++i) {
+    values += fmt::format(", {} AS k{}", terms[i], i);
+    equal += fmt::format(" AND p.k{} = c.{}", i, quote_name(key.columns[i]));
+    filled += fmt::format(" AND c.{} IS NOT NULL", quote_name(key.columns[i]));
+  }
+  return fmt::format(
+      "WITH p AS MATERIALIZED (SELECT 1 AS found{} FROM main.{}) SELECT 1 FROM main.{} AS c LEFT JOIN p ON 1{} "
+      "WHERE p.found IS NULL{} LIMIT 1",
+      values, quote_name(parent->name), quote_name(child->name), equal, filled);
+}
+
 }  // namespace
 
 SqlError violation_of(const AlterTable& constraint) {
@@ -71,7 +116,8 @@ std::optional<AlterTable> constraint_added_by(std::string_view ddl) {
 }
 
 SqlResult<bool> RowChecker::finds_violation(const AlterTable& constraint, StatementOptions options) {
-  const std::string query = unfit_rows(constraint);
+  std::string query = orphans_query(constraint, *txn_.present_schema(), block_.postponed());
+  if (query.empty()) query = unfit_rows(constraint);
   const ParsedStatement s = parse_statement(query);
   if (s.tokens.empty()) return false;
   Delivery counter;
