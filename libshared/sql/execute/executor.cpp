@@ -1,9 +1,25 @@
 #include "sql/execute/executor.hpp"
 
+#include <sqlite3.h>
+
 #include "base/assert.hpp"
 #include "sql/access/policies.hpp"
 
 namespace ddb::sql {
+
+namespace {
+
+std::string changed_relation(const Request& request) {
+  return request.parsed != nullptr ? request.parsed->head.dml.table : parse_statement(request.sql).head.dml.table;
+}
+
+void fires_rules(sqlite3_context* context, int, sqlite3_value** values) {
+  const auto* const relation = reinterpret_cast<const char*>(sqlite3_value_text(values[0]));
+  const std::string& skipped = Workspace::owner_of<RunningStatement>(context).without_rules;
+  sqlite3_result_int(context, relation != nullptr && same_name(relation, skipped) ? 0 : 1);
+}
+
+}  // namespace
 
 Executor::Executor(env::Kv& kv, Catalog& catalog, const SessionOptions& options)
     : settings_{options},
@@ -12,7 +28,9 @@ Executor::Executor(env::Kv& kv, Catalog& catalog, const SessionOptions& options)
       privileges_{catalog, settings_, work_, txn_},
       context_{catalog, settings_, work_, txn_, stack_, progress_, counters_, privileges_, errors_, preparer_, stepper_},
       control_{context_, kv, timing_, queries_, stored_pragmas_},
-      schema_editor_{context_, kv, timing_, control_} {}
+      schema_editor_{context_, kv, timing_, control_} {
+  work_.add_function(fires_rules_function, 1, &stack_.statement(), fires_rules, SQLITE_INNOCUOUS);
+}
 
 SqlResult<Outcome> Executor::run(const Request& request, RowSink& sink, Attempt attempt) {
   DDB_ASSERT(static_cast<bool>(txn_));
@@ -98,6 +116,7 @@ SqlResult<Outcome> Executor::plan_and_run(const Request& request, RowSink& sink,
   ReadTables& tables = work_.tables();
   const env::LockMode locks = request.options.locks;
   stack_.statement().partition = request.options.partition;
+  if (request.options.skips_rules) stack_.statement().without_rules = changed_relation(request);
   tables.lock_several(stack_.statement().locks_found_rows);
   if (request.parsed != nullptr && request.parsed->head.kind == StatementKind::pragma)
     return stored_pragmas_.run(*request.parsed, locks != env::LockMode::none);

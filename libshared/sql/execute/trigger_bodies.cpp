@@ -27,6 +27,7 @@ SqlResult<bool> TriggerBodies::fire(Timing timing) {
   bool goes_on = !is_replaced_;
   for (const TriggerSet::One& one : change_.triggers->bodies) {
     if (!one.is_for(timing, change_.event, change_.assigned) || (!goes_on && !one.body->is_rule)) continue;
+    if (one.body->is_rule && same_name(one.trigger.table, stack_.statement().without_rules)) continue;
     if (std::ranges::count(stack_.frame().bodies, one.trigger.id) > 0 && !allows_recursion(work_.db())) continue;
     if (stack_.frame().bodies.size() == depth_max)
       return refuse(SqlState::statement_too_complex, "too many levels of trigger recursion");

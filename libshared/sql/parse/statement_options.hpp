@@ -30,6 +30,8 @@ struct StatementOptions {
   NextPart next_part = NextPart::none;
   /// An INSERT writes to a table that the transaction has created, and will not keep if this fails. So rows are stored as they come.
   bool fills_new_table = false;
+  /// The change fires no rule of its own table or view, as COPY and TRUNCATE in PostgreSQL. Triggers fire.
+  bool skips_rules = false;
   /// Restricts a TRUNCATE to one phase, so that several tables can go through each together.
   TruncatePhase truncate_phase = TruncatePhase::all;
   /// What the caller's binder has found. The session adds what the SQL itself tells, with its policies (effects.hpp).

@@ -34,7 +34,7 @@ Executed TruncateRunner::delete_rows(const std::string& table, const StatementOp
   if (by_privilege) work_.forget_checked_plans(), block_.log().give_up();
   Delivery none;
   auto done = runner_.run({.sql = sql,
-                           .options = {.truncate_phase = phase, .partition = options.partition},
+                           .options = {.skips_rules = true, .truncate_phase = phase, .partition = options.partition},
                            .truncated_table = table,
                            .has_truncate_privilege = by_privilege},
                           none);

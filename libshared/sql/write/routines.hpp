@@ -36,6 +36,8 @@ class Session;
 
 /// SQLite always runs a trigger of a temporary table. With this before its condition it leaves the trigger to the executor where RT2 needs that.
 constexpr std::string_view temporary_trigger_guard = "NOT pg_fires()";
+/// (relation): false while a statement skips its rules. It begins the condition of each rule that SQLite runs.
+constexpr std::string_view fires_rules_function = "\"$fires_rules\"";
 /// RT5: the second argument of a marked pg_call() begins with this, a number for the call, and a blank. The number is negative if the call
 /// takes columns.
 constexpr std::string_view once_mark = "$once";

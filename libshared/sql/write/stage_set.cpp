@@ -89,6 +89,23 @@ std::string with_guarded_checks(sqlite3* db, const Schema& schema, const Table& 
   return edits.apply();
 }
 
+/// The text to run. That of a rule asks whether the statement skips it.
+std::string with_rule_guard(const Trigger& trigger) {
+  std::string sql = runnable_sql(trigger);
+  if (trigger.identity.kind != ObjectKind::rule) return sql;
+  const ParsedStatement s = parse_statement(sql);
+  const TriggerHead head = parse_trigger(s);
+  const std::string guard = fmt::format("{}({})", fires_rules_function, quote_text(trigger.table));
+  Edits edits{sql};
+  if (head.when.empty()) {
+    edits.insert(s.tokens[head.begin].offset, "WHEN " + guard + " ");
+  } else {
+    edits.insert(s.tokens[head.when.first].offset, guard + " AND (");
+    edits.insert(s.tokens[head.when.last - 1].end(), ")");
+  }
+  return edits.apply();
+}
+
 }  // namespace
 
 Stage* StageSet::find(uint64_t table) const {
@@ -215,7 +232,7 @@ Result<void> StageSet::create_triggers(const std::string& table_or_view, std::ve
     if (descriptor_of(*trigger).is_around_view || !fires_in(descriptor_of(*trigger).marks.state, false)) continue;
     if ((programs_.runs(*trigger) || programs_.has_bodies(table_or_view)) && schema_->find_object(table_or_view) == nullptr)
       continue;
-    const std::string sql = with_volatile_marks(db_, *schema_, with_typed_body(runnable_sql(*trigger), *schema_));
+    const std::string sql = with_volatile_marks(db_, *schema_, with_typed_body(with_rule_guard(*trigger), *schema_));
     const ParsedStatement s = parse_statement(sql);
     VolatileCalls calls{db_, *schema_, s};
     const RewrittenTrigger rewritten = rewrite_trigger(s, *schema_, [&](const DmlHead& one) {

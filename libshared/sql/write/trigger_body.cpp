@@ -126,6 +126,8 @@ std::set<std::string> relations_with_bodies(const Schema& schema, const std::set
     // SQLite never sees the rows of a view that has a program.
     const bool shares_view = with_programs.contains(host) && !head.instead_of.empty();
     if (shares_view || effects_of(s, s.all()).calls_volatile_routine || replaces_change(*trigger, s, head)) out.insert(host);
+    // SQLite would run the rule of a temporary table for COPY and TRUNCATE too.
+    if (is_rule(*trigger) && host.starts_with(temporary_prefix)) out.insert(host);
     // SQLite would skip the ALSO rules for a row that an INSTEAD rule takes.
     if (is_rule(*trigger) && first_rule_is_also.emplace(host, head.is_after).first->second != head.is_after) out.insert(host);
   }
