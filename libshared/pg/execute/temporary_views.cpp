@@ -1,5 +1,7 @@
 #include "pg/execute/temporary_views.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <optional>
 #include <string>
@@ -37,6 +39,14 @@ bool has_renamed_column(const sql::Reference& use, const sql::Schema& then, cons
          });
 }
 
+/// True if the column of a stored table or partition has been dropped, though another may have its name now.
+bool is_dropped_column(const sql::Reference& use, const sql::Schema& then, const sql::Schema& now) {
+  const sql::Table* const was = then.find_table(sql::root_of(then, use.object));
+  const sql::Column* const column = was != nullptr && was->id < sql::temporary_ids ? was->find_column(use.part) : nullptr;
+  const auto is = column != nullptr ? now.tables.find(was->id) : now.tables.end();
+  return is != now.tables.end() && is->second.column(column->id) == nullptr;
+}
+
 /// One temporary view may read another.
 bool may_use_temporary_view(std::string_view statement, const sql::Schema& schema) {
   const auto is_view = [&](const sql::PossibleName& possible) {
@@ -49,14 +59,17 @@ bool may_use_temporary_view(std::string_view statement, const sql::Schema& schem
 }
 
 /// Returns the CREATE TEMP VIEW that means in `now` what `create` has meant in `then`; nullopt: it needs no other, or there is none.
-std::optional<std::string> with_present_columns(std::string_view create, const sql::Schema& then, const sql::Schema& now,
-                                                const Zone& zone) {
+std::optional<std::string> with_present_columns(std::string_view view, std::string_view create, const sql::Schema& then,
+                                                const sql::Schema& now, const Zone& zone) {
   const sql::ViewText stored = sql::ViewText::decode(create);
   auto text = stored.is_bound() ? stored : adopted_view(stored, {.text = "", .schema = then, .zone = zone});
   if (!text) return std::nullopt;
   bool is_renamed = false;
   for (sql::Reference& use : text->query.references) {
     if (use.kind != sql::Reference::Kind::column && use.kind != sql::Reference::Kind::alias) continue;
+    if (is_dropped_column(use, then, now))  // the view must fail, whatever gets the name later
+      return fmt::format("CREATE TEMP VIEW {} AS SELECT {}.{}", sql::quote_name(view), sql::quote_name(use.object),
+                         sql::quote_name(use.part + " (dropped)"));
     const std::string name = present_column_name(use, then, now);
     is_renamed |= std::exchange(use.part, name) != name || has_renamed_column(use, then, now);
   }
@@ -83,16 +96,17 @@ SqlResult<void> follow_renamed_columns(SchemaView& schemas, sql::Session& sessio
     }
     const auto create = statements.empty()
                             ? std::nullopt
-                            : with_present_columns(statements.front(), *written_for, *schemas.with_temporaries(), zone);
+                            : with_present_columns(name, statements.front(), *written_for, *schemas.with_temporaries(), zone);
     if (!create) {
       schemas.confirm_view(script);
       continue;
     }
     if (!session.may_define(*create) || !session.execute("DROP VIEW temp." + sql::quote_name(name))) {
       if (!may_use_temporary_view(next, *schemas.with_temporaries())) continue;
-      return sql::refuse(Error{SqlState::insufficient_privilege,
-                               "a column of view " + name + " was renamed, and this role may not create the view again",
-                               "use a role with the right TEMPORARY, or drop the view"});
+      return sql::refuse(
+          Error{SqlState::insufficient_privilege,
+                "a column of view " + name + " was renamed or dropped, and this role may not create the view again",
+                "use a role with the right TEMPORARY, or drop the view"});
     }
     statements.front() = *create;
     for (const std::string& statement : statements)

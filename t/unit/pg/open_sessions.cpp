@@ -295,6 +295,16 @@ TEST_CASE("a temporary view keeps its meaning when columns change places") {
     REQUIRE(does(first, swap));
     CHECK(rows(second, "TABLE v") == "(1,10,20)");
   }
+  SUBCASE("or fails for good, once its column is dropped") {
+    REQUIRE(does(second, "CREATE TEMP VIEW v AS SELECT a FROM t; CREATE TEMP VIEW w AS SELECT k FROM t"));
+    REQUIRE(does(first, "ALTER TABLE t DROP a"));
+    SUBCASE("with a statement in between") { CHECK(rows(second, "TABLE w") == "1"); }
+    SUBCASE("without") {}
+    REQUIRE(does(first, "ALTER TABLE t RENAME b TO a"));
+    CHECK(rows(second, "TABLE v").starts_with("E 42P17"));
+    CHECK(rows(second, "TABLE w") == "1");
+    CHECK(does(second, "DROP VIEW v"));
+  }
   SUBCASE("or is refused, while its role may not create it again") {
     REQUIRE(does(first, "CREATE ROLE app; GRANT SELECT ON t TO app"));
     REQUIRE(does(second, "SET ROLE app; CREATE TEMP VIEW v AS SELECT a FROM t"));
