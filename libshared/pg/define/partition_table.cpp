@@ -57,7 +57,8 @@ class PartitionTables {
       if (!one.column.empty()) filled.push_back(one.column);
       else if (std::ranges::count(elements, one.element()) == 0) constraints += ", " + elements.emplace_back(one.element());
     }
-    for (const size_t position : partition.positions_in(root_)) append(columns, add_column(table, position, partition, filled));
+    for (const size_t position : partition.positions_in(root_))
+      append(columns, add_column(table, position, partition, filled, is_detached));
     table.sql = fmt::format("CREATE TABLE {} ({}{})", sql::quote_name(table.name), columns, constraints);
     if (is_detached && partition.id >= sql::temporary_ids) table.sql.insert(table.sql.find(' '), " TEMP");
     if (descriptor_of(root_).is_typed) table.sql = sql::with_typed_mark(std::move(table.sql));
@@ -87,11 +88,12 @@ class PartitionTables {
   }
 
   /// Returns the column's text.
-  std::string add_column(sql::Table& table, size_t position, const Partition& partition,
-                         const std::vector<std::string>& filled) const {
+  std::string add_column(sql::Table& table, size_t position, const Partition& partition, const std::vector<std::string>& filled,
+                         bool is_detached) const {
     sql::Column& column = table.columns.emplace_back(root_.columns[position]);
     auto [text, value] = texts_.at(position);
-    if (column.id == root_.rowid_alias) {  // numbered by the root's sequence
+    if (is_detached && identity_of(column) != sql::Identity::none) value.clear();  // the identity stays with the root
+    if (column.id == root_.rowid_alias) {                                          // numbered by the root's sequence
       column.type = declaration_of(root_, root_.columns[position]), column.not_null = true;
       column.default_sql = nextval_text(sql::key_sequence_name(schema_, root_));
     }
