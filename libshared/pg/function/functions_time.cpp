@@ -50,11 +50,15 @@ std::optional<Zone> zone_named(std::string_view name) {
   return zone ? zone : Zone::abbreviated(name);
 }
 
-/// Days and months are the zone's: one may have 23 hours.
+/// Days and months are the zone's: one may have 23 hours. The months come first, and may end in an hour that the clocks skip.
 std::optional<int64_t> moved_in_zone(int64_t moment, const Interval& by, const Zone& zone) {
-  const Interval days{by.months, by.days, 0};
-  const auto day = moved(zone.to_wall(moment), days);
-  return day ? moved(days == Interval{} ? moment : zone.to_moment(*day), {0, 0, by.microseconds}) : day;
+  for (const Interval& step : {Interval{by.months, 0, 0}, Interval{0, by.days, 0}}) {
+    if (step == Interval{}) continue;
+    const auto wall = moved(zone.to_wall(moment), step);
+    if (!wall) return wall;
+    moment = zone.to_moment(*wall);
+  }
+  return moved(moment, {0, 0, by.microseconds});
 }
 
 bool is_infinite(std::string_view moment) { return moment.ends_with("infinity"); }

@@ -123,10 +123,10 @@ std::optional<Scalar> moved_moment(const KernelCall& call, Form form, const Inte
   const bool by_calendar = by.months != 0 || by.days != 0;
   const auto clocks = Clocks::of(call, by_calendar ? form : Form::timestamp);
   if (!clocks || std::abs(by.months) > 12 * years_max || std::abs(by.days) > 366 * years_max) return std::nullopt;
-  Scalar wall = clocks->to_wall(microseconds_of(call[0], form));
-  if (by.months != 0) wall = kernel_scalar(Op::add_months, {wall}, by.months);
-  if (by.days != 0) wall = by_number(Op::add, wall, by.days * day_microseconds);
-  return moment_of(by_number(Op::add, clocks->to_moment(wall), by.microseconds), std::max(form, Form::timestamp));
+  Scalar moment = microseconds_of(call[0], form);
+  if (by.months != 0) moment = clocks->to_moment(kernel_scalar(Op::add_months, {clocks->to_wall(moment)}, by.months));
+  if (by.days != 0) moment = clocks->to_moment(by_number(Op::add, clocks->to_wall(moment), by.days * day_microseconds));
+  return moment_of(by_number(Op::add, moment, by.microseconds), std::max(form, Form::timestamp));
 }
 
 /// A timestamp plus an interval that varies. Intervals repeat far more than the pairs do, so SQLite only takes those apart.
