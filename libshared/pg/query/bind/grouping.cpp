@@ -146,6 +146,13 @@ void bind_group_by(Binder& binder, const Node& node, Select& select, Scope& scop
   for (auto& set : sets) std::ranges::sort(set), set.erase(std::ranges::unique(set).begin(), set.end());
   if (node["groupDistinct"]) std::ranges::sort(sets), sets.erase(std::ranges::unique(sets).begin(), sets.end());
   if (has_grouping_sets(node)) select.sets = std::move(sets);
+  // Only by its place does a result tell a key from an equal constant or parameter.
+  for (size_t place = 0; place < select.group.size(); ++place) {
+    const Value& key = select.group[place];
+    if (key.op > Op::parameter || std::ranges::count(select.targets, place, &Target::key) > 0) continue;
+    const auto is_it = [&](const Target& one) { return one.key == SIZE_MAX && same(one.value, key); };
+    if (const auto result = std::ranges::find_if(select.targets, is_it); result != select.targets.end()) result->key = place;
+  }
   for (Target& target : select.targets) {
     if (select.sets.empty() && !target.value.varies()) target.key = SIZE_MAX;
     if (target.key != SIZE_MAX) target.value = select.group[target.key];
