@@ -94,9 +94,10 @@ SqlResult<double> power(double base, double exponent) {
   return out;
 }
 
-/// Values that are not finite are counted apart, so that an infinite sum means an overflow.
+/// Values that are not finite are counted apart, so that an infinite sum means an overflow. Each step rounds to a `Number`.
+template <class Number>
 struct RealTotal {
-  double sum = 0;
+  Number sum = 0;
   int64_t count = 0;
   int64_t not_numbers = 0;
   int64_t above = 0;
@@ -106,18 +107,18 @@ struct RealTotal {
     count += times;
     if (std::isnan(value)) not_numbers += times;
     else if (std::isinf(value)) (value > 0 ? above : below) += times;
-    else sum += static_cast<double>(times) * value;
+    else sum += static_cast<Number>(static_cast<double>(times) * value);
   }
 };
 
 /// Views of earlier releases have windows that take values away from this total.
-template <bool away>
-void real_total_step(RealTotal& total, const Call& call) {
+template <bool away, class Number>
+void real_total_step(RealTotal<Number>& total, const Call& call) {
   if (!call.null(0)) total.add(call.real_or_nan(0), away ? -1 : 1);
 }
 
-template <bool average>
-void real_total_value(RealTotal& total, const Call& call) {
+template <bool average, class Number>
+void real_total_value(RealTotal<Number>& total, const Call& call) {
   if (total.count == 0) return;
   if (total.not_numbers > 0 || (total.above > 0 && total.below > 0)) return call.give("NaN");
   constexpr double endless = std::numeric_limits<double>::infinity();
@@ -127,29 +128,44 @@ void real_total_value(RealTotal& total, const Call& call) {
 }
 
 /// The values of a window's frame. Subtraction cannot undo a rounded sum, so they are added anew when one has left.
+template <class Number>
 struct RealFrame {
   std::deque<double> values;
-  RealTotal total;
+  RealTotal<Number> total;
   bool is_stale = false;
 };
 
-void enter_real_frame(RealFrame& frame, const Call& call) {
+template <class Number>
+void enter_real_frame(RealFrame<Number>& frame, const Call& call) {
   if (!call.null(0)) frame.total.add(frame.values.emplace_back(call.real_or_nan(0)));
 }
 
-void leave_real_frame(RealFrame& frame, const Call& call) {
+template <class Number>
+void leave_real_frame(RealFrame<Number>& frame, const Call& call) {
   if (call.null(0) || frame.values.empty()) return;
   frame.values.pop_front();
   frame.is_stale = true;
 }
 
-template <bool average>
-void real_frame_value(RealFrame& frame, const Call& call) {
+template <bool average, class Number>
+void real_frame_value(RealFrame<Number>& frame, const Call& call) {
   if (std::exchange(frame.is_stale, false)) {
     frame.total = {};
     for (const double value : frame.values) frame.total.add(value);
   }
   real_total_value<average>(frame.total, call);
+}
+
+template <class Number, bool average>
+constexpr Aggregate real_total(const char* name) {
+  return AggregateOf<RealTotal<Number>>::template make<real_total_step<false, Number>, real_total_value<average, Number>,
+                                                       real_total_step<true, Number>>(name);
+}
+
+template <class Number, bool average>
+constexpr Aggregate real_frame_total(const char* name) {
+  return AggregateOf<RealFrame<Number>>::template make<enter_real_frame<Number>, real_frame_value<average, Number>,
+                                                       leave_real_frame<Number>>(name);
 }
 
 }  // namespace
@@ -203,12 +219,12 @@ constinit const FunctionList real_functions{
     Function{"pg_real_radians", entry<of_one<to_radians, false>>},
 };
 constinit const AggregateList real_aggregates{
-    AggregateOf<RealTotal>::make<real_total_step<false>, real_total_value<false>, real_total_step<true>>("pg_real_sum")
-        .in_batches(kernels::aggregate_kernel<batch::AggregateFunction::real_sum>),
-    AggregateOf<RealTotal>::make<real_total_step<false>, real_total_value<true>, real_total_step<true>>("pg_real_avg")
-        .in_batches(sql::report::real_average_kernel),
-    AggregateOf<RealFrame>::make<enter_real_frame, real_frame_value<false>, leave_real_frame>("pg_real_sum_over"),
-    AggregateOf<RealFrame>::make<enter_real_frame, real_frame_value<true>, leave_real_frame>("pg_real_avg_over"),
+    real_total<double, false>("pg_real_sum").in_batches(kernels::aggregate_kernel<batch::AggregateFunction::real_sum>),
+    real_total<double, true>("pg_real_avg").in_batches(sql::report::real_average_kernel),
+    real_total<float, false>("pg_float4_sum"),
+    real_frame_total<double, false>("pg_real_sum_over"),
+    real_frame_total<double, true>("pg_real_avg_over"),
+    real_frame_total<float, false>("pg_float4_sum_over"),
 };
 
 }  // namespace ddb::pg

@@ -12,12 +12,17 @@
 //   pg_call_agg(name, kinds, first state, how, number of arguments, argument..., key...)
 //
 // Among its flags, s says that the step is strict, and w that it is a window's.
+//
+// A built-in aggregate whose rounding depends on the order of its rows is called by its name:
+//
+//   pg_in_order(name, how, number of arguments, argument..., key...)
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cmath>
 #include <deque>
 #include <map>
+#include <memory>
 #include <set>
 #include <string>
 #include <vector>
@@ -51,6 +56,7 @@ struct Sorted {
     std::optional<std::string> text;
     std::string second;
     std::vector<Key> keys;
+    size_t place = 0;  // of InOrder: before the sort
   };
 
   void begin(std::string_view how) {
@@ -160,7 +166,7 @@ const auto& most_frequent(const auto& values, const auto& are_equal) {
 
 std::string joined_text(SortedKind shape, const Sorted& sorted) {
   std::string out;
-  for (const auto& [text, second, keys] : sorted.elements) {
+  for (const auto& [text, second, keys, place] : sorted.elements) {
     const bool first = &text == &sorted.elements.front().text;
     std::string_view one = text ? std::string_view{*text} : "null";
     if (first && shape == SortedKind::made && one.starts_with("\n ")) one.remove_prefix(2);  // in views of earlier releases
@@ -323,6 +329,54 @@ class Folding {
   bool failed_ = false;
 };
 
+/// Sorts the rows, and then runs another aggregate over them.
+class InOrder {
+ public:
+  static void step(InOrder& self, const Call& call) {
+    if (!self.rows_.begun && !self.begin(call)) return;
+    Sorted::Element& row = self.rows_.elements.emplace_back(std::nullopt, std::string{});
+    for (int i = 0; i < self.inner_->arguments; ++i) {
+      if (!self.arguments_.emplace_back(sqlite3_value_dup(call.value(first_argument + i)), sqlite3_value_free))
+        throw std::bad_alloc{};
+    }
+    row.place = self.rows_.elements.size() - 1;
+    for (int i = first_argument + self.inner_->arguments; i < call.count(); ++i)
+      row.keys.push_back(self.rows_.key_of(call, i, row.keys.size()));
+  }
+
+  static void value(InOrder& self, const Call& call) {
+    if (self.inner_ == nullptr) return;
+    sort_elements(self.rows_, call.db());
+    std::vector<sqlite3_value*> values(static_cast<size_t>(self.inner_->arguments));
+    // SQLite has one place for the state of an aggregate, which the inner one borrows. Its entries throw nothing.
+    InOrder*& state = *static_cast<InOrder**>(sqlite3_aggregate_context(call.context(), sizeof(InOrder*)));
+    state = nullptr;
+    for (const Sorted::Element& row : self.rows_.elements) {
+      for (size_t i = 0; i < values.size(); ++i) values[i] = self.arguments_[row.place * values.size() + i].get();
+      self.inner_->step(call.context(), self.inner_->arguments, values.data());
+    }
+    self.inner_->final(call.context());
+    state = &self;
+  }
+
+ private:
+  static constexpr int first_argument = 3;
+
+  bool begin(const Call& call) {
+    const int64_t count = call.integer(first_argument - 1);
+    for (const AggregateList& list : aggregate_lists())
+      for (const Aggregate& one : list)
+        if (one.name == call.bytes(0) && one.arguments == count && count > 0 && count <= call.count() - first_argument)
+          inner_ = &one;
+    if (inner_ == nullptr) return call.fail(SqlState::internal_error, "pg_in_order() lacks an aggregate or its arguments"), false;
+    return rows_.begin(call.text(1)), true;
+  }
+
+  const Aggregate* inner_ = nullptr;
+  Sorted rows_;
+  std::vector<std::unique_ptr<sqlite3_value, void (*)(sqlite3_value*)>> arguments_;  // of all rows, as they came
+};
+
 template <SortedKind shape>
 constexpr Aggregate sorting(const char* name) {
   return AggregateOf<Sorted>::make<sorted_step<shape>, sorted_value<shape>, sorted_inverse<shape>>(name, -1);
@@ -344,6 +398,7 @@ constinit const AggregateList sorted_aggregates{
     AggregateOf<Ordered>::make<add_value<1>, give_percentile<false>>("pg_percentile_disc", -1),
     AggregateOf<Ordered>::make<add_value<0>, give_mode>("pg_mode", -1),
     AggregateOf<Folding>::make<Folding::step, Folding::value, Folding::inverse>("pg_call_agg", -1),
+    AggregateOf<InOrder>::make<InOrder::step, InOrder::value>("pg_in_order", -1),
 };
 
 }  // namespace ddb::pg

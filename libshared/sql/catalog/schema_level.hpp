@@ -18,7 +18,7 @@ namespace ddb::sql {
 using proto::SchemaLevel;
 
 /// All that this program knows.
-constexpr uint32_t known_level = 14;
+constexpr uint32_t known_level = 15;
 /// No schema takes it, but a transaction with rows that changes rights: whoever knows less and settles its outcome (SC4) would lose these.
 constexpr uint32_t level_of_drafted_rights = 5;
 /// The same for DraftRecord::defaults. Beside an earlier program, the gateway of the transaction stores them again.
@@ -51,6 +51,7 @@ constexpr uint32_t level_of_drafted_settings = 14;
 ///      Or partitions are nested, by hash or by an expression, or have their own triggers, policies or DEFAULTs; triggers or keys are
 ///      switched, or one is for the statements on a view; or ON DELETE sets some columns: an earlier program would store other rows
 ///      Or there is a locale, a user's collation, or a key in a language's order: an earlier program would compare bytes
+///  15  a definition sums values of type real, or sorts the rows of an aggregate of floats: as in 6
 SchemaLevel level_of(const Schema& schema);
 
 /// refused: this program does not know all of it.

@@ -310,7 +310,8 @@ class BlockSplitter {
 
 bool may_sum_floats(const Syntax& s, const SyntaxNode& node, bool sums_integers) {
   return node.is(NodeKind::call) &&
-         (s.is_any(node.token, {"avg", "total", "pg_real_sum", "pg_real_avg"}) || (s.is(node.token, "sum") && !sums_integers));
+         (s.is_any(node.token, {"avg", "total", "pg_real_sum", "pg_real_avg", "pg_float4_sum", "pg_in_order"}) ||
+          (s.is(node.token, "sum") && !sums_integers));
 }
 
 Splittable<SplitClauses> split_clauses(Rewrite& rewrite, ColumnBinder& binder, const Block& block, std::string_view output,

@@ -84,6 +84,13 @@ Value bind_aggregate(Binder& binder, const Node& node, Scope& scope) {
     stop("42883", fmt::format("function {}({}) does not exist", name, words_of(out.type())), node.offset());
   if (out.type() == oid::varchar || out.operands.size() > 2) out.kind.modifier = -1;
   if (out.type() == oid::varchar && is_extreme) out.kind.type = oid::text;
+  const uint32_t type = out.type();
+  if (is_extreme && !order.empty() && !node["agg_distinct"] && !out.varies() &&
+      (type == oid::numeric || type == oid::interval || type == oid::citext)) {
+    // Of equal values, such as 1.0 and 1.00, the last one is the result.
+    order.insert(order.begin(), {.value = out.operands[0], .descending = name == "min"});
+    out = resolve(binder, "percentile_disc", {integer_constant(1), out.operands[0]}, node.offset());
+  }
   out.kind.nullable = name != "count" && name != "row_number" && !ranks;
   return with_bound_clauses(binder, node, scope, std::move(out), std::move(order));
 }

@@ -54,6 +54,12 @@ class AggregateCall {
     return over_rows(function, std::move(arguments));
   }
 
+  /// The order of a language would count the spaces at the end of a char(n).
+  Value comparable(Value value) const {
+    if (value.type() != oid::bpchar || in_locale(rewriter_, value).kind.collation.empty()) return value;
+    return with_kind(without_spaces(value), value.kind);
+  }
+
   /// SQLite cannot sort for an aggregate, so function/functions_sorted.cpp does: it takes the keys behind the arguments, and their
   /// orders behind the flags.
   Value sorted_as(std::string flags) const {
@@ -63,7 +69,7 @@ class AggregateCall {
   }
   Value sorted(std::string_view function, std::vector<Value> head, const std::vector<Value>& arguments) const {
     head.insert(head.end(), arguments.begin(), arguments.end());
-    for (const SortKey& key : keys_) head.push_back(resolved(rewriter_, key.value));
+    for (const SortKey& key : keys_) head.push_back(comparable(resolved(rewriter_, key.value)));
     return over_rows(function, std::move(head));
   }
 
@@ -99,7 +105,9 @@ class AggregateCall {
   /// Returns the SQL function that computes it.
   std::string implementation() const {
     std::string function{bound_.signature->sql};
-    if (clauses_.window && (function == "pg_real_sum" || function == "pg_real_avg")) return function + "_over";
+    if (function == "pg_real_sum" && bound_.type() == oid::float4) function = "pg_float4_sum";
+    if (clauses_.window && (function == "pg_real_sum" || function == "pg_real_avg" || function == "pg_float4_sum"))
+      return function + "_over";
     if (function == "pg_integer_sum" && rewriter_.context.is_stored()) return "sum";  // SQLite's triggers expect a number
     // SQLite itself can read such a view. Only in a moving window does its function lose values.
     const bool is_unsorted = keys_.empty() && !is_distinct() && !clauses_.window;
@@ -122,7 +130,7 @@ class AggregateCall {
     if (scale >= 0) given_.front().kind.modifier = -1;
 
     const bool sorts = function.ends_with("_agg");
-    Value out = sorts ? sorted_body(function) : plain_body(function);
+    Value out = sorts ? sorted_body(function) : rounds_in_order() ? body_in_order(function) : plain_body(function);
     out = result_of(signature, given_, std::move(out));
     out.kind.nullable = bound_.kind.nullable;
     if (out.type() == oid::varchar) out.kind = bound_.kind;
@@ -146,6 +154,20 @@ class AggregateCall {
     return sorted(function, {sorted_as(fmt::format("{}{}", is_distinct() ? "D" : "", structured ? "n" : ""))}, arguments);
   }
 
+  /// True if it computes with floats, and ORDER BY or DISTINCT sorts its rows.
+  bool rounds_in_order() const {
+    const Signature& signature = *bound_.signature;
+    return (!keys_.empty() || is_distinct()) && is_real(signature.returns.front().second) && !given_.empty() &&
+           is_real(signature.takes.front()) && !signature.name.starts_with("percentile_");
+  }
+
+  Value body_in_order(std::string_view function) {
+    add_argument_keys();
+    const Value how = sorted_as(is_distinct() ? "D" : "");
+    return sorted("pg_in_order", {text_constant(std::string{function}), how, integer_constant(std::ssize(given_))},
+                  passed_to(rewriter_, *bound_.signature, given_));
+  }
+
   Value plain_body(std::string_view function) {
     const std::string_view name = bound_.signature->name;
     std::vector<Value> arguments = passed_to(rewriter_, *bound_.signature, given_);
@@ -161,7 +183,8 @@ class AggregateCall {
     // SQLite 3.40 ignores the FILTER of a moving min() or max().
     if (clauses_.window && clauses_.filter && (function == "min" || function == "max"))
       first = call("iif", first.kind, {*std::exchange(clauses_.filter, std::nullopt), first, null_value()});
-    if (name == "min" || name == "max") first = ordered(in_locale(rewriter_, in_one_form(rewriter_, std::move(first))));
+    if (name == "min" || name == "max")
+      first = ordered(in_locale(rewriter_, comparable(in_one_form(rewriter_, std::move(first)))));
     else if (is_distinct()) first = ordered(in_one_form(rewriter_, std::move(first)));
     if (name == "percentile_cont" && keys_.front().descending) arguments.push_back(integer_constant(1));
     const size_t place = name == "ntile" ? 0 : 1;  // of the number of rows or buckets, which SQLite cannot take as NULL

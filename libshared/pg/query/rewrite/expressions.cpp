@@ -45,8 +45,15 @@ Value extreme_among(const Rewriter& rewriter, const std::string& name, const Kin
     for (Value& value : values) value = ordered(std::move(value));
   const std::string order = order_of(in_locale(rewriter, {.kind = kind}).kind);
   if (order.empty()) return call(name, kind, std::move(values));
-  values.insert(values.begin(), text_constant(order));
-  return call("pg_" + name, kind, std::move(values));
+  // The order of a language would count the spaces at the end of a char(n). The chosen value keeps them.
+  std::vector keys{text_constant(order)};
+  for (const Value& value : values) keys.push_back(order == "RTRIM" ? value : without_spaces(value));
+  const std::span bare = std::span{keys}.subspan(1);
+  std::vector choice{call("pg_" + name, kind, std::vector{keys})};
+  if (std::ranges::equal(bare, values, [](const Value& a, const Value& b) { return same(a, b); }) || choice.front().varies())
+    return choice.front();
+  for (size_t i = 0; i < values.size(); ++i) choice.insert(choice.end(), {bare[i], values[i]});
+  return case_of(kind, std::move(choice));
 }
 
 Value rewrite_pick(const Rewriter& rewriter, const Value& bound, std::vector<Value> values) {
