@@ -27,12 +27,12 @@ class Deployment:
         self._services: list[Service] = []
         self._reserved: list[socket.socket] = []
         self._numbers = itertools.count(1)
-        self._addresses: list[str] = [self._new_address() for _ in range(7)]
+        self._addresses: list[str] = [self.new_address() for _ in range(7)]
         moved = ",".join(map("=".join, zip(original._addresses, self._addresses))) if original else ""
         self._environment = ["env", f"DDB_MOVED={moved}"] if moved else []
         peers = self._addresses[:3]
         self._oracle = ",".join(peers)
-        self.pg = [self._new_address() for _ in range(2)]
+        self.pg = [self.new_address() for _ in range(2)]
         self.oracles = [self._store("oracle", n, at, "--peers", self._oracle) for n, at in enumerate(peers, 1)]
         self.nodes = [self._store("node", n, at, "--oracle", self._oracle) for n, at in enumerate(self._addresses[3:], 1)]
         gateway = ("ddb-route", "--auth", "trust", "--threads", "1", "--spin", "0", "--pg")
@@ -45,7 +45,7 @@ class Deployment:
         for server in self.servers:
             server.library = library
         if links:
-            ports = [int(address.rpartition(":")[2]) for address in (*self._addresses, *self.pg, self._new_address())]
+            ports = [int(address.rpartition(":")[2]) for address in (*self._addresses, *self.pg, self.new_address())]
             identify(self._harness, dict(zip(self.servers, ports, strict=True)))
 
     def start(self) -> None:
@@ -80,7 +80,7 @@ class Deployment:
         return Deployment(self._harness, f"{directory}/", self)
 
     def add_node(self) -> Service:
-        self.nodes.append(self._store("node", len(self.nodes) + 1, self._new_address(), "--oracle", self._oracle))
+        self.nodes.append(self._store("node", len(self.nodes) + 1, self.new_address(), "--oracle", self._oracle))
         return self.nodes[-1]
 
     def add_service(self, name: str, *words: str) -> Service:
@@ -136,7 +136,7 @@ class Deployment:
         self._services.append(Service(self._harness, name, [*self._environment, *command]))
         return self._services[-1]
 
-    def _new_address(self) -> str:
+    def new_address(self) -> str:
         """A socket that is bound and does not listen lets a server use the port, and keeps it while the server is down."""
         holder = socket.socket()
         holder.bind(("127.0.0.1", 0))

@@ -17,6 +17,7 @@ import gray_failures
 from bucket import BUCKET
 from checker import INSPECT
 from harness import Fault, TryAgain
+from histories.databases import WRITERS, PostgresqlHistory, SqliteHistory, lone_database
 from model import COLUMNS, SHOPS, TABLES
 from pg_session import PgSession, SqlError
 from processes import Service, run_offline, started
@@ -26,6 +27,7 @@ from world import World
 MOVABLE = [table for table in TABLES if table != "rate"]
 # A feed may send an altered table whole, and the check of feeds needs every update of `client`.
 ALTERABLE = [table for table in TABLES if table != "client"]
+HISTORY_COMMITS = 100
 
 
 def replace_index(world: World, random: Random) -> None:
@@ -145,6 +147,25 @@ def search_and_lock(world: World, random: Random) -> None:
     if world.cluster.pg_sql(f"SELECT count(*) {stays}") == [(2,)]:
         raise Fault(f"two transactions have found {name} free by {search}, and both have taken it")
     world.cluster.pg_sql("DROP TABLE IF EXISTS stays")
+
+
+def postgresql_history(world: World, random: Random) -> None:
+    history = PostgresqlHistory(world.harness, world.cluster, random.randrange(1_000_000))
+    with history.recording.running(history.sessions):
+        history.recording.wait_for_commits(HISTORY_COMMITS // 2)
+        history.rebuild(random)
+        history.recording.wait_for_commits(HISTORY_COMMITS // 2)
+    with lone_database(world.harness, world.cluster) as address:
+        history.check(address)
+    world.cluster.pg_sql(f"DROP DATABASE IF EXISTS {history.database} WITH (FORCE)")
+
+
+def sqlite_history(world: World, random: Random) -> None:
+    history = SqliteHistory(world.harness, world.cluster, random.randrange(1_000_000), random.choice(WRITERS))
+    with history.recording.running(history.sessions):
+        history.recording.wait_for_commits(HISTORY_COMMITS)
+    history.check()
+    world.cluster.pg_sql(f"DROP DATABASE IF EXISTS {history.database} WITH (FORCE)")
 
 
 def prefetch(world: World, random: Random) -> None:
@@ -489,6 +510,8 @@ OPERATIONS = {
     "search": Operation(
         search_and_lock, "let two transactions look for a guest by a locking query, and add one if there is none"
     ),
+    "history": Operation(postgresql_history, "run random transactions of PostgreSQL's clients, and replay them in commit order"),
+    "programs": Operation(sqlite_history, "run random transactions of programs for SQLite, and replay them in a file"),
     "prefetch": Operation(prefetch, "let two transactions change the same rows by messages and loops that prefetch"),
     "partitions": Operation(partitions, "attach a hash partition, merge rows into its table, and detach it"),
     "batches": Operation(batches, "run reports in batches and row by row, at one timestamp"),

@@ -16,15 +16,15 @@ class SqlError(TryAgain):
 class PgSession:
     """Connects when it is first used, and again after close(). For one thread."""
 
-    def __init__(self, harness: Harness, address: str, database: str = "ddb") -> None:
-        self._harness = harness
+    def __init__(self, harness: Harness, address: str, database: str = "ddb", options: str = "") -> None:
+        self._harness, self._options = harness, options
         self._url = f"postgresql://soak@{address}/{database}?sslmode=disable&gssencmode=disable"
         self._connection: psycopg2.extensions.connection = None
 
     def run(self, statement: str) -> Answer:
         try:
             if self._connection is None:
-                self._connection = psycopg2.connect(self._url, async_=True)
+                self._connection = psycopg2.connect(self._url, options=self._options, async_=True)
                 self._wait("a login")
             cursor = self._connection.cursor()
             cursor.execute(statement)
@@ -33,6 +33,17 @@ class PgSession:
         except psycopg2.Error as error:
             failure = SqlError(statement, error.pgcode or "08006", str(error))
             raise Fault(str(failure)) if failure.code.startswith("XX") else failure
+
+    def take_notices(self) -> list[str]:
+        """Returns the notices since the last call."""
+        if self._connection is None:
+            return []
+        try:
+            self._connection.poll()  # psycopg2 keeps back those that follow the first result of a message
+        except psycopg2.Error as error:
+            raise SqlError("the notices", "08006", str(error))
+        notices, self._connection.notices = self._connection.notices, []
+        return [notice.strip() for notice in notices]
 
     def close(self) -> None:
         if self._connection is not None:

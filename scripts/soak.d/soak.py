@@ -22,7 +22,7 @@ from recovery import recover_after_missed_move
 from world import World
 
 SCRIPTS = Path(__file__).resolve().parent.parent
-PROGRAMS = ("backup", "changes", "dump", "migrate", "node", "oracle", "route", "split")
+PROGRAMS = ("backup", "changes", "dump", "migrate", "node", "oracle", "route", "split", "sqlite")
 
 
 def fail(status: int, message: str) -> NoReturn:
