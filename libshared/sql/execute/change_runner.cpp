@@ -122,13 +122,21 @@ SqlResult<void> ChangeRunner::check_constraints(const WriteBuffer::Mark& mark, b
     return keys.end_statement([this](const ForeignKeyChecks::Change& change) { return writer_.run_action(change); },
                               settings_.defers_all_foreign_keys(), timing_.parent_finder(check_unique ? &mark : nullptr));
   };
-  if (const auto checked = settings_.foreign_keys ? txn_.validating(check_keys) : Result<void>{}; !checked)
-    return keys.abandon_statement(), errors_.of_action(checked.error());
-  if (auto checked = stack_.frame().within_change ? SqlResult<void>{} : timing_.check_immediate(); !checked) return checked;
+  SqlResult<void> checked;
+  if (const auto kept = settings_.foreign_keys ? txn_.validating(check_keys) : Result<void>{}; !kept) {
+    keys.abandon_statement();
+    checked = errors_.of_action(kept.error());
+  } else if (!stack_.frame().within_change) {
+    checked = timing_.check_immediate();
+  }
+  // SQLite and PostgreSQL find a duplicate key at its row, so that error comes before the violation of a foreign key.
+  if (!checked && checked.error().error.state != SqlState::foreign_key_violation) return checked;
   if (const auto ended = work_.stages().end_statement(); !ended) return std::unexpected(to_sql_error(ended.error()));
   if (auto clash = txn_->buffer().take_clash()) return errors_.of_store({Code::exists, "the key exists", {}, *std::move(clash)});
-  if (const auto locked = work_.stages().lock_freed(); !locked) return errors_.of_store(locked.error());
-  return check_unique ? errors_.checked(timing_.check_new_keys(mark)) : SqlResult<void>{};
+  if (const auto locked = checked ? work_.stages().lock_freed() : Result<void>{}; !locked)
+    return errors_.of_store(locked.error());
+  const auto unique = check_unique || !checked ? errors_.checked(timing_.check_new_keys(mark)) : SqlResult<void>{};
+  return unique ? checked : unique;
 }
 
 /// As in SQLite, a statement that fails among its rows counts what its triggers have done, and sets the last rowid. One that fails
