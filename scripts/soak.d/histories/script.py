@@ -237,7 +237,7 @@ class Script:
             writer=number,
             new=100 * number + len(self._record.steps),
             waiting_lock=lock,
-            lock=f"{lock} NOWAIT" if lock and "account WHERE" in template and not draw(0, 7) else lock,
+            lock=f"{lock} NOWAIT" if lock and not draw(0, 7) else lock,
         ).strip()
 
     def _begin(self, statement: str) -> None:

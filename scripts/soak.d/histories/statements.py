@@ -1,4 +1,4 @@
-"""The statements from which transactions are drawn, by their kinds. Script.fill() gives the values in braces.
+"""The statements from which transactions are drawn, by their kinds. Script gives the values in braces; {lock} may have NOWAIT.
 
 A reply must not depend on the plan: LIMIT follows a total order, and a statement that changes several rows breaks no constraint.
 """
@@ -12,10 +12,10 @@ QUERIES = {
     "unique": "SELECT id, stock FROM item WHERE code = {code} {lock}",
     "missing key": "SELECT code FROM item WHERE id = {item} {lock}",
     "part of a key": "SELECT line, amount FROM sale WHERE item = {item} {lock}",
-    "join": "SELECT a.id, s.id FROM account a JOIN stay s ON s.room = a.kind WHERE a.id = {account} {lock}",
+    "join": "SELECT a.id, s.id FROM account a JOIN stay s ON s.room = a.kind WHERE a.id = {account} {waiting_lock}",
     "anti-join": "SELECT id FROM item i WHERE NOT EXISTS (SELECT 1 FROM sale WHERE item = i.id) {lock}",
     "subquery": "SELECT count(*) FROM (SELECT id FROM stay WHERE room = {room} {lock}) s",
-    "view": "SELECT id FROM rich {lock}",
+    "view": "SELECT id FROM rich {waiting_lock}",
     "groups": "SELECT kind, sum(balance) FROM account GROUP BY kind",
     "totals": "SELECT count(*), sum(amount), (SELECT max(id) FROM stay), (SELECT count(*) FROM parcel) FROM audit",
 }
