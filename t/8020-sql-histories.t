@@ -28,6 +28,7 @@ test_expect_success 'the check finds a reader that misses an earlier commit' '
 
 for seed in ${DDB_SEEDS:-$(test_size 1 '1 2 3')}; do
 	test_expect_success "PostgreSQL gives every reply again, seed $seed" 'histories postgresql $seed'
+	test_expect_success "also to transactions that lose their locks, seed $seed" 'histories lost-locks $seed'
 	test_expect_success "a SQLite file gives every reply again, seed $seed" 'histories sqlite $seed'
 done
 

@@ -34,7 +34,6 @@ class Faults:
     def kill_all_nodes(self):
         """No replica remembers the row locks."""
         with self._history.recording.stalling():
-            harness.sleep(0.3)
             self._kill(cluster.nodes)
             cluster.pg_sql("SELECT count(*) FROM mark", self._history.database)
             harness.sleep(1.5)
@@ -102,6 +101,10 @@ def record(history, faults, random):
         history.recording.wait_for_commits(COMMITS_PER_FAULT)
 
 
+def report(counts):
+    print(", ".join(f"{count} {what}" for what, count in counts.most_common()))
+
+
 def reach_counts(kinds, faults, run_history):
     """`run_history` takes a history's number, its seed and its faults, and returns its counts."""
     wanted = Counter({"commits": commits, "overlaps": commits // 5, "readers": commits // 20, "40001": commits // 50})
@@ -116,7 +119,7 @@ def reach_counts(kinds, faults, run_history):
         counts.update(run_history(number, random.getrandbits(32), chosen))
         counts.update(chosen)
         if not wanted - counts:
-            return print(", ".join(f"{count} {what}" for what, count in counts.most_common()))
+            return report(counts)
     raise Fault(f"the histories lack {dict(wanted - counts)}")
 
 
@@ -129,6 +132,19 @@ def check_postgresql():
 
     faults = [*SERVER_FAULTS, "rebuild", "pause_gateway", "kill_gateway"]
     reach_counts(script.POSTGRESQL.kinds() | STEPS, faults, run_history)
+
+
+def check_lost_locks():
+    """Clients wait in their blocks while all nodes restart, and others take the same locks meanwhile."""
+    counts, random = Counter(), Random(seed)
+    for _ in range(HISTORIES_MAX):
+        history = PostgresqlHistory(harness, cluster, random.getrandbits(32), script.UNDER_LOCKS, clients=16)
+        record(history, faults := ["kill_all_nodes"] * 3, random)
+        history.check(address)
+        counts += history.recording.counts + Counter(faults)
+        if counts["commits"] >= commits // 2 and counts["stalled and failed"]:
+            return report(counts)
+    raise Fault(f"too few transactions have lost their locks: {counts}")
 
 
 def check_sqlite():
@@ -146,7 +162,7 @@ def check_sqlite():
 def find_anomaly(options):
     """A control: clients with these settings are not strictly serializable, and the check has to say so."""
     for number in range(HISTORIES_MAX):
-        history = PostgresqlHistory(harness, cluster, seed * HISTORIES_MAX + number, options)
+        history = PostgresqlHistory(harness, cluster, seed * HISTORIES_MAX + number, options=options)
         record(history, [], None)
         try:
             history.check(address)
@@ -157,6 +173,7 @@ def find_anomaly(options):
 
 CHECKS = {
     "postgresql": check_postgresql,
+    "lost-locks": check_lost_locks,
     "sqlite": check_sqlite,
     "repeatable-read": lambda: find_anomaly(r"-c default_transaction_isolation=repeatable\ read"),
     "stale-reads": lambda: find_anomaly("-c ddb.as_of_system_time=recent"),

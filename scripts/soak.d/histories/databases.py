@@ -1,5 +1,6 @@
 """A new database for a history in each dialect, with its clients and its reference."""
 
+import os
 import sqlite3
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
@@ -8,8 +9,8 @@ from random import Random
 
 from deployment import Deployment
 from harness import Harness
-from histories import script
 from histories.recording import Recording
+from histories.script import POSTGRESQL, SQLITE, Mix
 from histories.sqlite_session import SqliteSession
 from pg_session import PgSession, SqlError
 from processes import Service
@@ -37,11 +38,13 @@ def lone_database(harness: Harness, cluster: Deployment) -> Iterator[str]:
 class PostgresqlHistory:
     """Client n uses gateway n modulo their number. `options` are settings for the clients, as in PGOPTIONS."""
 
-    def __init__(self, harness: Harness, cluster: Deployment, seed: int, options: str = "") -> None:
+    def __init__(
+        self, harness: Harness, cluster: Deployment, seed: int, mix: Mix = POSTGRESQL, options: str = "", clients: int = CLIENTS
+    ) -> None:
         self._harness, self._cluster = harness, cluster
         self.database = harness.retry(self._create)
-        self.recording = Recording(harness, cluster, self.database, script.POSTGRESQL, seed)
-        self.sessions = [PgSession(harness, cluster.pg[n % len(cluster.pg)], self.database, options) for n in range(CLIENTS)]
+        self.recording = Recording(harness, cluster, self.database, mix, seed)
+        self.sessions = [PgSession(harness, cluster.pg[n % len(cluster.pg)], self.database, options) for n in range(clients)]
 
     def rebuild(self, random: Random) -> None:
         """Rewrites a table beside its writers. That changes no row, so it is no part of the history."""
@@ -57,6 +60,7 @@ class PostgresqlHistory:
 
     def check(self, address: str) -> None:
         """Replays in a new database of the server at `address`, where the role soak can create one."""
+        name = f"{self.database}_{os.getpid()}"  # other runs may share the server
         with closing(PgSession(self._harness, address, "postgres")) as server:
 
             def connect() -> None:
@@ -64,14 +68,14 @@ class PostgresqlHistory:
                 server.run("SELECT 1")
 
             self._harness.retry(connect)
-            server.run(f"CREATE DATABASE {self.database}")
+            server.run(f"CREATE DATABASE {name}")
             try:
-                with closing(PgSession(self._harness, address, self.database)) as reference:
+                with closing(PgSession(self._harness, address, name)) as reference:
                     reference.run(schema("postgresql"))
                     self.recording.check(reference)
             finally:
                 with suppress(SqlError):
-                    server.run(f"DROP DATABASE {self.database} WITH (FORCE)")
+                    server.run(f"DROP DATABASE {name} WITH (FORCE)")
 
     def _create(self) -> str:
         """Each attempt takes a new name, because the one before may have succeeded."""
@@ -93,7 +97,7 @@ class SqliteHistory:
             with closing(sqlite3.connect(path)) as database:
                 database.executescript(f"BEGIN; {schema('sqlite')} COMMIT")
         cluster.run("ddb-sqlite", "adopt", "--writers", writers, file)
-        self.recording = Recording(harness, cluster, self.database, script.SQLITE, seed)
+        self.recording = Recording(harness, cluster, self.database, SQLITE, seed)
         launcher = ("env", "DDB_CERTS=keys/soak", "ddb-sqlite", "run", "--")
         self.sessions = [SqliteSession(harness, file, launcher) for _ in range(CLIENTS)]
 

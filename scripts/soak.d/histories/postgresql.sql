@@ -13,6 +13,17 @@ BEGIN
   RETURN rows;
 END $$;
 
+-- Only a setting tells what it has read.
+CREATE FUNCTION remember(wanted int) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+  PERFORM set_config('history.balance', balance::text, true) FROM account WHERE id = wanted;
+END $$;
+
+CREATE PROCEDURE lock_balance(wanted int, INOUT locked int) LANGUAGE plpgsql AS $$
+BEGIN
+  SELECT balance INTO locked FROM account WHERE id = wanted FOR SHARE;
+END $$;
+
 CREATE FUNCTION next_of(rows refcursor) RETURNS int LANGUAGE plpgsql AS $$
 DECLARE
   number int;
@@ -60,3 +71,11 @@ BEGIN
   RETURN NULL;
 END $$;
 CREATE TRIGGER audited AFTER UPDATE OF stock ON item FOR EACH ROW EXECUTE FUNCTION keep_audit();
+
+-- It reads at the commit, after the client's last statement.
+CREATE FUNCTION count_audit() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  RAISE NOTICE 'item % has % entries', NEW.item, (SELECT count(*) FROM audit WHERE item = NEW.item);
+  RETURN NULL;
+END $$;
+CREATE CONSTRAINT TRIGGER counted AFTER INSERT ON audit INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION count_audit();

@@ -18,7 +18,7 @@ from pg_session import SqlError
 from workload import IN_DOUBT, TRANSIENT
 
 PHASE = 25  # transactions with the same few kinds
-PHASE_SECONDS = 0.3  # at least, so that a fast machine does not spend a long fault on ever more transactions
+PHASE_SECONDS = 0.4  # at least, so that a fast machine does not spend a long fault on ever more transactions
 
 
 class Recording:
@@ -32,7 +32,7 @@ class Recording:
         self._transactions: list[Transaction] = []
         self._numbers = itertools.count(1)
         self._counting = threading.Lock()
-        self._is_stalling = False
+        self._stall: threading.Event | None = None  # which clients that reach it wait for
         self._committer, self._committing = 0, threading.Event()
         cluster.run(*self._hold)
         self._start = cluster.rows("ddb-oracle", "time")[0]["timestamp"]
@@ -71,11 +71,13 @@ class Recording:
     @contextmanager
     def stalling(self) -> Iterator[None]:
         """Keeps every other client in the middle of a block, so that the rest can pass it if it loses its locks."""
-        self._is_stalling = True
+        self._stall = over = threading.Event()
         try:
+            self._harness.sleep(PHASE_SECONDS)
+            self._stall = None  # a client that stopped later would keep its new locks, and block the rest
             yield
         finally:
-            self._is_stalling = False
+            over.set()
 
     def check(self, reference: Session) -> None:
         """Raises an Anomaly, or completes the counts. `reference` has the tables as they were at the start.
@@ -91,6 +93,9 @@ class Recording:
         self.counts["writers"] = len(writers)
         self.counts["readers"] = sum(one.outcome == Outcome.COMMITTED and not one.has_written for one in self._transactions)
         self.counts["overlaps"] = sum(later.began < one.ended < later.ended for one, later in itertools.pairwise(writers))
+        aborted = [one for one in self._transactions if one.outcome == Outcome.ABORTED]
+        self.counts["stalled and failed"] = sum("stalled" in one.kinds for one in aborted)
+        self.counts["unknown"] = sum(one.outcome == Outcome.UNKNOWN and one.has_written for one in self._transactions)
         self.counts["unknown and committed"] = sum(one.outcome == Outcome.UNKNOWN for one in writers)
 
     def _commit_order(self) -> list[int]:
@@ -116,8 +121,9 @@ class Recording:
 
         def pause() -> None:
             self._harness.sleep(timing.choice([0, 0, 0.002, 0.01]))
-            while self._is_stalling and client % 2:
-                self._harness.sleep(0.05)
+            if (over := self._stall) and client % 2:
+                record.kinds.add("stalled")
+                over.wait()
 
         def announce() -> None:
             if record.has_written:
@@ -134,7 +140,7 @@ class Recording:
                 raise Fault(f"{error}, in {record}")
             if not error.code.startswith(IN_DOUBT):
                 record.outcome = Outcome.ABORTED
-            self._count(error.code, *["unknown"] * (record.outcome == Outcome.UNKNOWN and record.has_written))
+            self._count(error.code)
             self._roll_back(session)
             raise
         if record.outcome == Outcome.COMMITTED:

@@ -23,14 +23,14 @@ def replay(reference: Session, transactions: Sequence[Transaction], order: Seque
         for reader in list(readers):
             if unplaced[0].ended < reader.began:
                 break
-            if not difference(reference, reader, "ROLLBACK"):
+            if not difference(reference, reader, commits=False):
                 readers.remove(reader)
                 unplaced.remove(reader)
         if unplaced and (earlier := unplaced[0]).ended < writer.began:
             if earlier in readers:
-                raise Anomaly(f"no state within its time fits {earlier}\n  {difference(reference, earlier, 'ROLLBACK')}")
+                raise Anomaly(f"no state within its time fits {earlier}\n  {difference(reference, earlier, commits=False)}")
             raise Anomaly(f"the feed has {writer}\n  before {earlier}\n  which had ended when that began")
-        if found := difference(reference, writer, "COMMIT"):
+        if found := difference(reference, writer, commits=True):
             beside = [str(other) for other in writers[: writers.index(writer)] if other.ended > writer.began]
             raise Anomaly("\n  ".join([f"the replay differs in {writer}", found, *(f"after {one}" for one in beside[-5:])]))
         if writer.outcome == Outcome.COMMITTED:
@@ -50,13 +50,17 @@ def writers_in_order(transactions: Sequence[Transaction], order: Sequence[int]) 
     return [by_number[number] for number in order]
 
 
-def difference(reference: Session, transaction: Transaction, ending: str) -> str:
+def difference(reference: Session, transaction: Transaction, commits: bool) -> str:
     """Runs the transaction, and describes the first reply that is not the recorded one. Empty if there is none."""
-    reference.run("BEGIN")
-    for step in transaction.steps:
+    in_block = bool(transaction.begin) or not commits
+    if in_block:
+        reference.run("BEGIN")
+    found = ""
+    for step in [*transaction.steps, transaction.commit] if in_block and commits else transaction.steps:
         reply = ask(reference, step.statement)
         if reply != step.reply and (step.reply or reply.refusal):
-            reference.run("ROLLBACK")
-            return f"{step.statement} gives {reply} in the replay, and gave {step.reply}"
-    reference.run(ending)
-    return ""
+            found = f"{step.statement} gives {reply} in the replay, and gave {step.reply}"
+            break
+    if not commits:
+        reference.run("ROLLBACK")
+    return found

@@ -24,7 +24,7 @@ Action = str | Callable[["Script"], object]
 class Mix(NamedTuple):
     """What transactions are drawn from, by kinds."""
 
-    forms: dict[str, Action]
+    forms: dict[str, Action]  # the first is the most frequent
     queries: dict[str, Action]
     changes: dict[str, Action]
     locks: tuple[str, ...]  # locking clauses
@@ -40,7 +40,7 @@ class Mix(NamedTuple):
         def some(actions: dict[str, Action], count: int) -> dict[str, Action]:
             return dict(random.sample(list(actions.items()), count))
 
-        forms = random.choice([{"block": self.forms["block"]}, self.forms, some(self.forms, 1)])
+        forms = random.choice([dict([*self.forms.items()][:1]), self.forms, some(self.forms, 1)])
         return self._replace(forms=forms, queries=some(self.queries, 4), changes=some(self.changes, 5))
 
 
@@ -60,7 +60,7 @@ class Script:
         self._pause, self._announce = pause, announce
         self._locks = mix.locks
         self._may_write = False
-        self._purchase = random.randrange(2)
+        self._purchase = random.randrange(5)
 
     def run(self) -> None:
         """Raises SqlError or Refused, and may leave a block open then."""
@@ -106,7 +106,10 @@ class Script:
         reply = self._alone("; ".join(self._fill(part) for part in (MARK, *parts) if part))
         self._record.has_written = not reply.refusal
 
-    def under_exclusive_lock(self) -> None:
+    def under_lock(self) -> None:
+        self._perform({"exclusive lock": Script._under_exclusive_lock, "shared lock": Script._under_shared_lock})
+
+    def _under_exclusive_lock(self) -> None:
         self._begin(f"BEGIN ISOLATION LEVEL {self._random.choice(['READ COMMITTED', 'READ COMMITTED', 'SERIALIZABLE'])}")
         self._send(self._random.choice(statements.PURCHASE_LOCKS))
         if self._random.random() < 0.3:
@@ -116,7 +119,7 @@ class Script:
         self._mark()
         self._commit()
 
-    def under_shared_lock(self) -> None:
+    def _under_shared_lock(self) -> None:
         self._begin("BEGIN ISOLATION LEVEL READ COMMITTED")
         if self._random.random() < 0.5:
             self._send("SELECT code FROM purchase WHERE id = {purchase} FOR KEY SHARE")
@@ -155,6 +158,20 @@ class Script:
         for account, balance in found:
             self._send(f"UPDATE account SET balance = {balance + 7} WHERE id = {account}")
 
+    def claim(self) -> None:
+        """As a queue's worker does. The replay changes the row that the search has returned."""
+        search = self._fill("SELECT id FROM stay WHERE night <> {night}")
+        change = "UPDATE stay SET night = (night + 1) % 3 WHERE id IN ({}) RETURNING id, night"
+        found = self._send(change.format(f"{search} ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED")).answer
+        assert isinstance(found, list)
+        self._record.steps[-1].statement = change.format(f"{search} AND id = {found[0][0] if found else 'NULL'}")
+
+    def current_of(self) -> None:
+        name = self._fill("c{new}")
+        self._send(f"DECLARE {name} CURSOR FOR SELECT balance FROM account WHERE id = {{account}} FOR UPDATE")
+        self._send(f"FETCH 1 FROM {name}")
+        self._send(f"UPDATE account SET balance = balance + 3 WHERE CURRENT OF {name}")
+
     def cursor(self) -> None:
         """SQLite sorts at the first step, so its rows are as independent of later changes as PostgreSQL's."""
         name = self._fill("c{new}")
@@ -164,7 +181,7 @@ class Script:
     def function_cursor(self) -> None:
         name = self._fill("c{new}")
         self._send(f"SELECT open_accounts({{kind}}, '{name}')")
-        self._fetch(name, self._random.choice([f"FETCH 1 FROM {name}", f"SELECT next_of('{name}')"]))
+        self._fetch(name, self._random.choice([f"FETCH 1 FROM {name}", f"MOVE 2 IN {name}", f"SELECT next_of('{name}')"]))
 
     def locking_cursor(self) -> None:
         name = self._fill("c{new}")
@@ -260,9 +277,7 @@ class Script:
         return step.reply
 
     def _commit(self) -> None:
-        if self._end("COMMIT").refusal:
-            self._record.outcome = Outcome.ABORTED
-            raise Refused
+        self._record.commit.reply = self._end("COMMIT")
 
     def _end(self, statement: str) -> Reply:
         self._record.outcome = Outcome.UNKNOWN
@@ -290,8 +305,7 @@ POSTGRESQL = Mix(
     forms={
         **SQLITE.forms,
         "message": Script.message,
-        "under an exclusive lock": Script.under_exclusive_lock,
-        "under a shared lock": Script.under_shared_lock,
+        "under a lock": Script.under_lock,
     },
     queries={
         **SQLITE.queries,
@@ -299,8 +313,17 @@ POSTGRESQL = Mix(
         "function's cursor": Script.function_cursor,
         "locking cursor": Script.locking_cursor,
     },
-    changes={**SQLITE.changes, **statements.POSTGRESQL_CHANGES, "skip locked": Script.skip_locked},
+    changes={
+        **SQLITE.changes,
+        **statements.POSTGRESQL_CHANGES,
+        "skip locked": Script.skip_locked,
+        "claim": Script.claim,
+        "current of": Script.current_of,
+    },
     locks=statements.LOCKS,
     begins=("BEGIN",),
     begin_reading="BEGIN READ ONLY",
 )
+
+# Below SERIALIZABLE, only their locks keep these transactions apart.
+UNDER_LOCKS = POSTGRESQL._replace(forms={"under a lock": Script.under_lock})

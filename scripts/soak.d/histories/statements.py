@@ -24,6 +24,8 @@ POSTGRESQL_QUERIES = {
     "notice": "SELECT look({account})",
     "notice of DO": "DO $$ BEGIN RAISE NOTICE '% stays', (SELECT count(*) FROM stay WHERE room = {room}); END $$",
     "set function": "SELECT * FROM guests({room})",
+    "setting": "SELECT remember({account}); SHOW history.balance",
+    "correlated": "SELECT id, (SELECT id FROM stay WHERE room = a.kind ORDER BY id LIMIT 1 {lock}) FROM account a",
 }
 
 # A change that has {writer} stores it in each row that it counts or returns, so it needs no mark.
@@ -53,6 +55,9 @@ CHANGES = {
 
 POSTGRESQL_CHANGES = {
     "exception block": "SELECT transfer({account}, {other}, {amount})",
+    "set constraints": "UPDATE item SET stock = stock + 1 WHERE id = {item}; SET CONSTRAINTS ALL IMMEDIATE",
+    "procedure": "CALL lock_balance({account}, NULL)",
+    "temporary table": "CREATE TEMP TABLE t{new} ON COMMIT DROP AS SELECT id FROM stay WHERE room = {room}; TABLE t{new}",
     "search in a function": "SELECT book({room}, {new})",
     "changing WITH": "WITH gone AS (DELETE FROM stay WHERE room = {room} RETURNING id) "
     "UPDATE account SET balance = balance + (SELECT count(*) FROM gone) WHERE id = {account} RETURNING balance",

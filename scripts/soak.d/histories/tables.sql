@@ -20,6 +20,6 @@ INSERT INTO item VALUES (1, 1, 50, 0), (2, 2, 50, 0), (3, 3, 50, 0);
 -- Whoever changes a parcel has locked its purchase, which makes READ COMMITTED serializable.
 CREATE TABLE purchase (id int PRIMARY KEY, code int UNIQUE, parcels int);
 CREATE TABLE parcel (id int PRIMARY KEY, purchase int);
-INSERT INTO purchase VALUES (0, 0, 0), (1, 1, 0);
+INSERT INTO purchase VALUES (0, 0, 0), (1, 1, 0), (2, 2, 0), (3, 3, 0), (4, 4, 0);
 
 CREATE VIEW rich AS SELECT id, balance FROM account WHERE balance > 50;

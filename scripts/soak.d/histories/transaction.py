@@ -65,6 +65,7 @@ class Transaction:
     outcome: Outcome = Outcome.ABORTED
     begin: str = ""  # the statement; empty outside of a block
     steps: list[Step] = field(default_factory=list)  # without BEGIN and COMMIT
+    commit: Step = field(default_factory=lambda: Step("COMMIT"))
     has_written: bool = False  # its number into a row
     kinds: set[str] = field(default_factory=set)  # of its form, its steps and its locks
 
