@@ -107,6 +107,7 @@ SqlResult<void> RowSearch::speculate(std::string_view sql, std::span<const Param
   delivery.copy_to(&shown);
   const MessageCopy messages{executor_.stack().is_running() ? nullptr : dispatcher_.runner().watcher(), &shown};
 
+  const uint64_t nested_writes = executor_.stack().nested_writes();  // a replay may have run earlier statements' functions again
   auto own = txn->read_through(*std::move(aside));
   const auto result = delivery.finish(executor_.run({sql, parameters}, delivery, {}));
   const auto used = txn ? txn->read_through(std::move(own)) : nullptr;
@@ -114,7 +115,7 @@ SqlResult<void> RowSearch::speculate(std::string_view sql, std::span<const Param
   if (!result) return std::unexpected(result.error());
   if (!txn) return refuse("the transaction has ended", Code::conflict);
 
-  if (executor_.stack().nested_writes() != nested_writes_ || used->lock_mark().locked > 0) {
+  if (executor_.stack().nested_writes() != nested_writes || used->lock_mark().locked > 0) {
     txn->reader().forget_locks();
     return refuse_nested("a function that changes or locks rows cannot take part in this search for rows to lock",
                          "lock the rows first, and call it in another statement");
