@@ -40,8 +40,28 @@ bool is_call_or_parenthesized(std::string_view expression) {
   return s.symbol(open, "(") && sql::skip_parentheses(s, open, s.tokens.size()) == s.tokens.size();
 }
 
-std::string column_text(const sql::Table& table, const sql::KeyColumn& key, Parentheses parentheses = Parentheses::all) {
-  std::string out = key.expression.empty() ? std::string{} : shown_expression(key.expression, table, parentheses);
+/// A key's expression without the COLLATE that gives it the order of its type, which PostgreSQL implies.
+std::string_view without_type_order(const sql::KeyColumn& key) {
+  const sql::ParsedStatement s = sql::parse_statement(key.expression);
+  const size_t size = s.tokens.size();
+  const bool has_order = key.collation == sql::Collation::of_type || key.collation == sql::Collation::decimal;
+  return std::string_view{key.expression}.substr(
+      0, has_order && size > 2 && s.is(size - 2, "COLLATE") ? s.tokens[size - 2].offset : std::string::npos);
+}
+
+/// The nondeterministic collation of a key, unless it follows from a column or from the key's source; empty: there is none.
+std::string unimplied_collation(const sql::Table& table, const sql::KeyColumn& key) {
+  if (!is_nondeterministic(key.type_order) || kept_words(key.expression, table)) return {};
+  const auto has_it = [&](const sql::Column* one) {
+    return one != nullptr && sql::same_name(declared_type(one->type).collation, key.type_order);
+  };
+  return has_it(table.column(key.column)) || std::ranges::any_of(named_columns(key.expression, table), has_it) ? ""
+                                                                                                               : key.type_order;
+}
+
+std::string column_text(const IndexView& index, const sql::KeyColumn& key, Parentheses parentheses = Parentheses::all) {
+  const sql::Table& table = *index.table;
+  std::string out = key.expression.empty() ? "" : shown_expression(without_type_order(key), table, parentheses, index.schema);
   if (out.empty()) {
     const sql::Column* column = table.column(key.column);
     out = column == nullptr ? "rowid" : shown_identifier(column->name);
@@ -55,10 +75,11 @@ std::string column_text(const sql::Table& table, const sql::KeyColumn& key, Pare
 std::string key_text(const IndexView& index, size_t position, Parentheses parentheses) {
   sql::KeyColumn key = index.columns[position];
   const bool down = std::exchange(key.descending, false);
-  std::string out = column_text(*index.table, key, parentheses);
+  std::string out = column_text(index, key, parentheses);
   const auto said = position < index.words.columns.size() ? index.words.columns[position] : sql::IndexWords::Column{};
-  if (const sql::Schema none; !said.collation.empty())
-    out += " COLLATE " + shown_collation(index.schema != nullptr ? *index.schema : none, said.collation);
+  const std::string collation = said.collation.empty() ? unimplied_collation(*index.table, key) : said.collation;
+  if (const sql::Schema none; !collation.empty())
+    out += " COLLATE " + shown_collation(index.schema != nullptr ? *index.schema : none, collation);
   if (!said.operator_class.empty()) {
     const uint32_t type = type_of_key(index, position).oid;
     const int64_t named = operator_class_named(index.method(), said.operator_class);
@@ -213,7 +234,8 @@ std::string description(const sql::Table& table, size_t position) {
 
 std::string generation_text(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {
   if (column.generated == sql::Generated::no) return {};
-  return shown_definition(shown_expression(descriptor_of(table).column(column.name).generation, table), schema);
+  const std::string& sql = descriptor_of(table).column(column.name).generation;
+  return shown_definition(shown_expression(sql, table, Parentheses::all, &schema), schema);
 }
 
 std::vector<IndexView> indexes_of(const sql::Table& table) {
@@ -299,11 +321,11 @@ DeclaredType type_of_key(const IndexView& index, size_t position) {
 }
 
 std::string index_condition(const IndexView& index, Parentheses parentheses) {
-  return shown_expression(index.where, *index.table, parentheses);
+  return shown_expression(index.where, *index.table, parentheses, index.schema);
 }
 
 std::string index_column(const IndexView& index, size_t position) {
-  return position <= index.columns.size() ? column_text(*index.table, index.columns[position - 1]) : std::string{};
+  return position <= index.columns.size() ? column_text(index, index.columns[position - 1]) : std::string{};
 }
 
 std::string constraint_text(const IndexView& index) {

@@ -234,8 +234,7 @@ void information_parameters(Rows& out, const Schema& schema) {
 std::string trigger_condition(const Schema& schema, const sql::Trigger& trigger, const TriggerCommand& said,
                               Parentheses parentheses) {
   const sql::Table* const table = said.condition.empty() ? nullptr : schema.find_table(trigger.table);
-  std::string condition = with_bare_calls(said.condition);
-  return table == nullptr ? condition : shown_expression(condition, *table, parentheses);
+  return table == nullptr ? with_bare_calls(said.condition) : shown_source(said.condition, *table, parentheses, &schema);
 }
 
 /// EXECUTE FUNCTION public.f('x')

@@ -73,10 +73,11 @@ ConstraintView view_of(const sql::ForeignKey& key, bool says_full, const sql::Sc
           .full = full};
 }
 
-ConstraintView view_of(const sql::TableDescriptor::Check& check, const sql::Table& table, Parentheses parentheses) {
+ConstraintView view_of(const sql::TableDescriptor::Check& check, const sql::Table& table, const sql::Schema& schema,
+                       Parentheses parentheses) {
   std::vector<size_t> columns;
   for (const sql::Column* const column : sql::checked_columns(check, table)) columns.push_back(table.position(column->id) + 1);
-  const std::string expression = shown_expression(check.expression, table, parentheses);
+  const std::string expression = shown_expression(check.expression, table, parentheses, &schema);
   return {.table = &table,
           .name = {},
           .text = "CHECK (" + expression + ")",
@@ -108,7 +109,7 @@ std::vector<ConstraintView> constraints_where(const sql::Schema& schema, Parenth
     };
     for (size_t i = 0; i < declared.checks.size(); ++i)
       if (const auto& check = declared.checks[i]; !check.serves_partitions)
-        add(view_of(check, table, parentheses), i, check.valid);
+        add(view_of(check, table, schema, parentheses), i, check.valid);
     for (size_t i = 0; i < keys.size(); ++i) {
       const auto& key = declared.foreign_keys[i];
       add(view_of(keys[i], key.says_full, schema), declared.checks.size() + i, key.valid);

@@ -36,6 +36,15 @@ void read_constraints(const Node& constraints, const DefinitionSource& source, D
   }
 }
 
+/// Of a TypeName that is no declaration of a column, which has other words for strings of bits.
+DeclaredType bits_or_text(const Node& type) {
+  const std::string_view name = type["names"].back().text();
+  if (name != "bit" && name != "varbit") return {oid::text};
+  const uint32_t bits = name == "bit" ? oid::bit : oid::varbit;
+  const int32_t length = type["typmods"] ? static_cast<int32_t>(type["typmods"].at(0)["ival"].number()) : -1;
+  return {type["arrayBounds"] ? array_type_of(bits).oid : bits, length};
+}
+
 }  // namespace
 
 std::vector<DomainView> domains_in(const sql::Schema& schema) {
@@ -49,7 +58,7 @@ std::vector<DomainView> domains_in(const sql::Schema& schema) {
     if (!tree) continue;
     DomainView out{.oid = oid_of(id), .name = domain->name};
     out.type = type_written(schema, sql::DomainDescriptor{domain->definition}.base_type());
-    if (out.type.oid == oid::unknown) out.type.oid = oid::text;
+    if (out.type.oid == oid::unknown) out.type = bits_or_text(tree->root()["typeName"]);
     out.base = declared_oid(schema, out.type);
     if (const auto below = std::ranges::find(all, out.base, &DomainView::oid); below != all.end())
       out.type.collation = below->type.collation;

@@ -58,17 +58,19 @@ class DefaultWriter {
     if (auto word = shared_form(exact->bound)) return *std::move(word);
     if (has_subquery(value_.node)) stop("0A000", "cannot use subquery in DEFAULT expression", value_.node.offset());
     if (exact->rewritten.has(queries::Trait::subquery))
-      return with_default_source(print(with_session_calls(exact->rewritten)), value_.stored_words());
+      return with_default_source(print(with_session_calls(exact->rewritten)), source());
     const std::string sql = print(exact->rewritten);
     const bool is_leaf = exact->rewritten.op <= queries::Op::blob;
     const auto constant = is_leaf ? sql : is_immutable(exact->bound) ? constant_value(sql) : std::nullopt;
     if (auto form = is_literal(value_.node) ? literal_form(exact->bound, constant) : own_form(exact->bound, constant))
       return *std::move(form);
-    return with_default_source(constant.value_or(sql), value_.stored_words());
+    return with_default_source(constant.value_or(sql), source());
   }
 
  private:
   const Node& literal() const { return without_cast(value_.node); }
+
+  std::string source() const { return settled_words(value_, {}, &column_); }
 
   SqlResult<queries::Translation> attempt(Stored stored, const sql::Column* column = nullptr) const {
     return caught([&] { return value_.translated({}, stored, {.column = column}); });
@@ -117,6 +119,7 @@ class DefaultWriter {
     const auto loose = attempt(Stored::loosely);
     if (!loose || !postgres_function_in(loose->rewritten).empty()) return std::nullopt;
     const std::string sql = "(" + print(loose->rewritten) + ")";
+    if (constant && !is_same_sql(sql, source())) return std::nullopt;  // the catalogs would show SQLite's spelling
     if (constant) return constant == constant_value(sql) && !queries::is_json(bound.type()) ? std::optional{sql} : std::nullopt;
     // The column's affinity converts the numbers of a sequence, and what SQLite's own functions return.
     const bool by_affinity = function_of(bound) == "nextval" || (kind_.modifier < 0 && !is_time(bound.type()));
@@ -147,9 +150,7 @@ std::string typed_literal(const sql::Column& column, const std::string& said) {
   const uint32_t type = declared_type(column.type).oid;
   if (type == oid::numeric && Decimal::of(said) && !said.starts_with('-')) return said;
   const std::string text = sql::quote_text(is_moment(type) ? without_rank(said) : said), made = made_name(column.type);
-  // Without a length, "character" and "bit" would cut it to one.
-  if (type == oid::bpchar || type == oid::bit) return text + (type == oid::bit ? "::\"bit\"" : "::bpchar");
-  return text + "::" + (made.empty() ? type_words(type, -1) : words_of_made(made));
+  return text + "::" + (made.empty() ? unlimited_type_words(type) : words_of_made(made));
 }
 
 }  // namespace
@@ -192,8 +193,13 @@ std::string default_words(const sql::Column& column) {
   const auto [kind, text] = sql::DefaultLiteral::decode(sql);
   if (kind == Literal::text) return typed_literal(column, text);
   if (kind == Literal::blob) return "'\\x" + text + "'::bytea";
-  if (kind != Literal::infinity) return kind == Literal::other ? sql : text;
   const uint32_t type = declared_type(column.type).oid;
+  if (type == oid::boolean && (sql == "0" || sql == "1")) return sql == "1" ? "true" : "false";
+  // Without its casts, which releases up to 0.5.0 did not keep, PostgreSQL would take a computed constant for a text.
+  if (kind == Literal::other && !sql.empty() && type != oid::unknown && !queries::is_number(type) && !queries::is_string(type))
+    if (const auto value = constant_value(sql); value && value->starts_with('\''))
+      return typed_literal(column, sql::unquote(*value));
+  if (kind != Literal::infinity) return kind == Literal::other ? in_postgres_words(sql) : text;
   return is_real(type) ? sql::quote_text(text) + "::" + type_words(type, -1) : sql;
 }
 
@@ -203,7 +209,9 @@ std::optional<std::string> constant_value(const std::string& sql) {
                           sql::with_postgres_calls_qualified(sql))))
     return std::nullopt;
   const auto select = sql::Query::prepare(db.get(), "SELECT quote(b) FROM t");
-  return select && select->next().value_or(false) ? std::optional{select->text(0)} : std::nullopt;
+  if (!select || !select->next().value_or(false)) return std::nullopt;
+  const std::string literal = select->text(0);  // SQLite 3.40 quotes infinity as a word that it cannot read
+  return literal == "Inf" ? "9e999" : literal == "-Inf" ? "-9e999" : literal;
 }
 
 }  // namespace ddb::pg::define

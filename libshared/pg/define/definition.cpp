@@ -8,6 +8,7 @@
 #include "pg/define/alter_table.hpp"
 #include "pg/define/definition_readers.hpp"
 #include "pg/parse/source_text.hpp"
+#include "pg/translate/fixed_moments.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::define {
@@ -32,15 +33,22 @@ std::optional<Definition::Step> changed_attribute(const Node& change, const Defi
 }
 
 /// CREATE or ALTER POLICY.
-Definition written_policy(const Node& statement, const DefinitionSource& source) {
+Definition written_policy(const Node& statement, const Text& source) {
+  const sql::Table table = table_named(source.schema(), source.existing(statement["table"]));
+  const auto condition = [&](const Node& node) {
+    sql::Edits edits{source.statement()};
+    fix_moments(source.reading(), node, table, {std::string{statement["table"]["relname"].text()}}, edits);
+    const Part part = source.enclosed(node);
+    return edits.apply(part.begin, part.end);
+  };
   const bool creates = statement.is("CreatePolicyStmt");
   sql::Policy policy{.name = std::string{statement["policy_name"].text()},
                      .command = std::string{statement["cmd_name"].text()},
                      .permissive = static_cast<bool>(statement["permissive"])};
   for (const Node& role : statement["roles"])
     policy.roles.emplace_back(role["roletype"].text() == "ROLESPEC_PUBLIC" ? "public" : role["rolename"].text());
-  if (statement["qual"]) policy.visible = source.text(source.enclosed(statement["qual"]));
-  if (statement["with_check"]) policy.check = source.text(source.enclosed(statement["with_check"]));
+  if (statement["qual"]) policy.visible = condition(statement["qual"]);
+  if (statement["with_check"]) policy.check = condition(statement["with_check"]);
   return {creates ? "CREATE POLICY" : "ALTER POLICY",
           source.existing(statement["table"]),
           {ChangePolicy{creates ? ChangePolicy::Kind::create : ChangePolicy::Kind::alter, std::move(policy)}}};

@@ -112,7 +112,8 @@ class Retranslator {
       return std::nullopt;  // it is in SQLite's dialect
     }
     const bool is_exact = kept || kept_words(now, table_);
-    return is_exact && !define::is_same_sql(now, sql) ? std::optional{now} : std::nullopt;
+    const bool gets_source = !kept && retyped_ != nullptr;  // the same SQL would be shown with another meaning
+    return is_exact && (gets_source || !define::is_same_sql(now, sql)) ? std::optional{now} : std::nullopt;
   }
 
   void generated(const sql::Column& column) {

@@ -15,6 +15,7 @@
 #include "pg/parse/layout.hpp"
 #include "pg/query/bind/operators.hpp"
 #include "pg/query/tree/signatures.hpp"
+#include "pg/translate/fixed_moments.hpp"
 #include "pg/type/list_text.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/schema/twin_names.hpp"
@@ -225,6 +226,8 @@ Command create_trigger(const Node& node, const Reading& reading) {
   store_name(TriggerLayout::of(SourceText{text}).function.begin, routine_name(node["funcname"], reading.schema, reading.path),
              reading, edits);
   fix_names(node["whenClause"], reading, edits, true);
+  if (const sql::Table* const rows = reading.schema.find_table(existing_name(node["relation"], reading)))
+    fix_moments(reading, node["whenClause"], *rows, {"new", "old"}, edits);
   return RoutineCommand{must(TriggerCommand::read(edits.apply()))};
 }
 

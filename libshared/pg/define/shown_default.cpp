@@ -1,6 +1,7 @@
 #include "pg/define/shown_default.hpp"
 
 #include "pg/define/column_default.hpp"
+#include "pg/parse/tree.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
@@ -32,12 +33,19 @@ std::string with_sequences_shown(const std::string& text, const sql::Schema& sch
   return edits.apply();
 }
 
+/// SET DEFAULT takes any expression, but CREATE TABLE takes AND, IN, COLLATE and others only in parentheses.
+std::string fit_for_column(const std::string& expression) {
+  const auto tree = Tree::of("CREATE TABLE t (a int DEFAULT " + expression + ")");
+  return tree && !tree->root()["tableElts"].at(0)["collClause"] ? expression : "(" + expression + ")";
+}
+
 }  // namespace
 
 std::string default_text(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {
   if (sql::identity_of(column) != sql::Identity::none) return {};
   if (column.id == table.rowid_alias && !sql::Sequence::of(table)) return "nextval(" + sequence_literal(schema, table) + ")";
-  const std::string text = shown_definition(define::default_words(column), schema);
+  std::string text = shown_definition(define::default_words(column), schema);
+  if (text.contains(' ')) text = fit_for_column(text);
   return sql::drawn_by(column).empty() ? text : with_sequences_shown(text, schema);
 }
 

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <set>
 #include <vector>
 
 #include "base/cause.hpp"
@@ -16,6 +17,7 @@
 #include "pg/query/tree/sqlite_forms.hpp"
 #include "pg/query/tree/walk.hpp"
 #include "pg/translate/expression_words.hpp"
+#include "pg/translate/fixed_moments.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"
@@ -81,14 +83,49 @@ Result<void> try_out(const std::string& sql, const sql::Table& table, Stored sto
                                           columns, stored == Stored::immutably ? "AS" : "CHECK", sql));
 }
 
+/// What an expression says that SQLite's values do not need, and that ddb's leniency would not miss either.
+struct Spelled {
+  size_t collations = 0;
+  size_t casts = 0;  // that are not of constants, and give a column another type
+  std::set<std::string, std::less<>> functions = {};
+
+  void add(const Node& node, const sql::Table& table) {
+    collations += node.is("CollateClause") ? 1U : 0U;
+    casts += node.is("TypeCast") && !is_constant(node) && !keeps_type(node, table) ? 1U : 0U;
+    if (node.is("FuncCall")) functions.emplace(node["funcname"].back().text());
+    for (const Node& child : node) add(child, table);
+  }
+
+  /// PostgreSQL has length() and substr() for all that is translated to them.
+  bool says_all_of(const Spelled& source) const {
+    const auto is_known = [&](const std::string& one) {
+      return source.functions.contains(one) || one == "length" || one == "substr";
+    };
+    return collations >= source.collations && casts >= source.casts && std::ranges::all_of(functions, is_known);
+  }
+
+ private:
+  static bool is_constant(const Node& node) {
+    if (node.is("A_ArrayExpr")) return std::ranges::all_of(node["elements"], is_constant);
+    return node.is("TypeCast") ? is_constant(node["arg"]) : node.is("A_Const");
+  }
+  static bool keeps_type(const Node& cast, const sql::Table& table) {
+    const sql::Column* const column = table.find_column(cast["arg"]["fields"].back().text());
+    if (column == nullptr || cast["typeName"]["typmods"] || cast["typeName"]["arrayBounds"]) return false;
+    const uint32_t from = checked_type(column->type), to = checked_type(cast["typeName"]["names"].back().text());
+    return from == to || (from == oid::varchar && to == oid::text);
+  }
+};
+
 /// A rewritten tree, and what the schema holds for it.
 struct StoredForm {
   queries::Value tree;
   std::string sql;
+  bool is_portable = false;  // the client's words compute the same in SQLite's dialect
 };
 
-/// An expression has PostgreSQL's meaning. Its source is stored too, unless it means the same in SQLite's dialect; and it has only that
-/// meaning if PostgreSQL would refuse it.
+/// An expression has PostgreSQL's meaning, and SQLite's only if PostgreSQL would refuse it. Its source is stored too, unless what the catalogs
+/// show of the SQL alone means the same.
 class StoredWriter {
  public:
   StoredWriter(const Expression& value, sql::Table table, Stored stored, queries::Site site)
@@ -103,16 +140,16 @@ class StoredWriter {
     const std::string function = loose ? postgres_function_in(*loose) : "";
     if (exact && loose && function.empty() && !names_domain_ && !exact->has(queries::Trait::write) &&
         computes_the_same(*exact, *loose))
-      return {with_kind(*loose, exact->kind), print(*loose)};
+      return portable_form(with_kind(*loose, exact->kind), *exact);
     const Result<void> usable = exact ? try_out(print(*exact), table_, stored_) : Result<void>{};
     if (exact && usable) return with_source(*exact, words(*exact, loose));
     if (exact && stored_ == Stored::exactly && !temporary_)
       if (const queries::Value routed = with_session_calls(*exact); try_out(print(routed), table_, stored_))
-        return with_source(routed, value_.stored_words());
+        return with_source(routed, source());
     const bool is_mutable = !exact && exact.error().sqlstate == "42P17";  // then its SQL may be no expression of PostgreSQL's
     if (is_mutable && value_.text.reading().strict) stop(exact.error());
     if (loose && (function.empty() || temporary_))
-      return is_mutable ? with_source(*loose, value_.stored_words()) : StoredForm{*loose, print(*loose)};
+      return is_mutable ? with_source(*loose, source()) : StoredForm{*loose, print(*loose)};
     if (!exact && (loose || is_mutable)) stop(exact.error());
     if (!loose) stop(loose.error());
     if (usable.error().cause == Cause::not_deterministic) stop("42P17", "functions in a definition must be marked IMMUTABLE");
@@ -126,20 +163,59 @@ class StoredWriter {
         [&] { return value.translated(table_, stored, stored == Stored::loosely ? queries::Site{} : site_).rewritten; });
   }
 
+  std::string source() const { return settled_words(value_, table_, site_.column); }
+
+  /// The comment with the source needs a token on each side. A key that is only a column stays one, which the index declares.
   StoredForm with_source(const queries::Value& tree, const std::string& source) const {
-    return {tree, with_words(print(tree), source, table_)};
+    const std::string sql = print(tree);
+    const bool is_key = !site_.is_condition && site_.column == nullptr;
+    return {tree, with_words(!is_key && sql::parse_statement(sql).tokens.size() < 2 ? "(" + sql + ")" : sql, source, table_)};
+  }
+
+  /// A source takes a schema level, so it is kept only where it tells more than the SQL.
+  StoredForm portable_form(const queries::Value& tree, const queries::Value& exact) const {
+    StoredForm out{tree, print(tree), true};
+    const std::string words = source(), plain = in_postgres_words(out.sql);
+    const auto shown = deparsed_sql(out.sql, table_);
+    if (shown.value_or(plain) == shown_source(words, table_)) return out;
+    // A list of labels may lose its mark of order. Release 0.5.0 renames the labels in it only if it has no source.
+    const auto gives_sql = [&](const std::string& text) {
+      const auto meant = meaning_of(text, exact.type());
+      return meant && (computes_the_same(*meant, exact) || is_same_sql(print(*meant), out.sql));
+    };
+    const bool is_faithful = shown ? says_all(*shown) && (gives_sql(*shown) || gives_sql(plain))
+                                   : says_all(plain) && is_same_sql(plain, words) && gives_sql(plain);
+    if (!is_faithful && means(words, exact)) out.sql = with_source(tree, words).sql;
+    return out;
+  }
+
+  /// nullopt: these words have an error, or another type.
+  std::optional<queries::Value> meaning_of(const std::string& words, uint32_t type) const {
+    const Parsed again{"SELECT " + words, value_.text};
+    const auto meant = again ? attempt(sole_expression(again), stored_) : std::unexpected(again.error());
+    return meant && meant->type() == type ? std::optional{*meant} : std::nullopt;
+  }
+  bool means(const std::string& words, const queries::Value& exact) const {
+    const auto meant = meaning_of(words, exact.type());
+    return meant && computes_the_same(*meant, exact);
+  }
+
+  bool says_all(const std::string& words) const {
+    const auto tree = Tree::of("SELECT " + words);
+    Spelled own, of_source;
+    if (tree) own.add(tree->root(), table_);
+    of_source.add(value_.node, table_);
+    return tree && own.says_all_of(of_source);
   }
 
   /// The catalogs show those of the loose translation as PostgreSQL would, so these are kept if they mean the same.
   std::string words(const queries::Value& exact, const SqlResult<queries::Value>& loose) const {
     const auto is_internal = [](const queries::Value& one) { return one.name.starts_with("pg_"); };
     if (loose && !names_domain_ && !any_node(*loose, is_internal)) {
-      std::string plain = with_single_spaces(in_postgres_words(print(*loose)));
-      const Parsed again{"SELECT " + plain, value_.text};
-      const auto meant = again ? attempt(sole_expression(again), stored_) : std::unexpected(again.error());
-      if (meant && same(*meant, exact)) return plain;
+      const std::string sql = print(*loose), plain = with_single_spaces(in_postgres_words(sql));
+      if (deparsed_sql(sql, table_) && says_all(plain) && means(plain, exact)) return plain;
     }
-    return value_.stored_words();
+    return source();
   }
 
   const Expression& value_;
@@ -160,14 +236,25 @@ std::string stored_immutable(const Expression& value, const sql::Table& table, c
   return StoredWriter{value, table, Stored::immutably, {.column = generated, .is_condition = generated == nullptr}}.write().sql;
 }
 
+std::string settled_words(const Expression& value, const sql::Table& table, const sql::Column* column) {
+  const std::string words = value.stored_words();
+  const Parsed query{"SELECT " + words, value.text};
+  if (!query) return words;
+  const Expression whole = sole_expression(query);
+  sql::Edits edits{query.text().statement()};
+  fix_moments(query.text().reading(), whole.node, table, {std::string{place_of(value.text.schema(), table.name).name}}, edits,
+              column);
+  return edits.apply(whole.part.begin, whole.part.end);
+}
+
 StoredKey stored_key(const Expression& key, const sql::Table& table) {
   using queries::Op;
-  const auto [tree, sql] = StoredWriter{key, table, Stored::immutably, {}}.write();
+  const auto [tree, sql, is_portable] = StoredWriter{key, table, Stored::immutably, {}}.write();
   StoredKey out{tree, kept_words(sql, table).has_value()};
   if (out.has_source) out.value = queries::completed({.op = Op::stored, .kind = tree.kind, .literal = sql});
   if (tree.op == Op::prefix || tree.op == Op::infix || tree.op == Op::between || tree.op == Op::in || tree.op == Op::cases)
     out.value = parenthesized(std::move(out.value));
-  if (out.has_source && tree.kind.exact) out.value = ordered(std::move(out.value));
+  if (out.has_source && !is_portable && tree.kind.exact) out.value = ordered(std::move(out.value));
   return out;
 }
 

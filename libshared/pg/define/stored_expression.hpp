@@ -13,6 +13,9 @@ std::string stored_condition(const Expression& condition, const sql::Table& tabl
 /// Of an index's WHERE, or of a column of the table that it generates.
 std::string stored_immutable(const Expression& value, const sql::Table& table, const sql::Column* generated = nullptr);
 
+/// Expression::stored_words() with each moment in a form that no setting of a session changes. `column`: that stores it, or nullptr.
+std::string settled_words(const Expression& value, const sql::Table& table, const sql::Column* column);
+
 /// An expression as an index has it among its keys.
 struct StoredKey {
   queries::Value value;  // it can be printed, and take a COLLATE

@@ -97,6 +97,15 @@ void add_aggregate_parts(const Routine& routine, const sql::Schema& schema, sql:
   }
 }
 
+/// SQL that compares labels by their order lists them, also those that its source does not name (../query/rewrite/portable.cpp).
+void add_ordered_labels(std::string_view sql, const sql::Schema& schema, std::vector<sql::Reference>& references) {
+  const auto uses = sql::ExpressionUses::decode(sql::parse_statement(sql), 0);
+  if (!uses.orders_labels && !uses.functions.contains("array_position")) return;
+  for (const sql::Reference& use : std::vector{references})
+    if (const auto type = use.kind == Use::object ? Enumeration::find(schema, use.object) : std::nullopt)
+      for (const std::string& label : type->labels) references.push_back({Use::label, use.object, label, label});
+}
+
 void add_column_types(const sql::Table& table, const sql::Schema& schema, std::vector<Dependent>& out) {
   const std::vector<std::string> key = partition_key_columns(table);
   for (const sql::Column& column : table.columns) {
@@ -220,10 +229,12 @@ std::vector<Dependent> Dependencies::read(const sql::Table& table) const {
 Dependent Dependencies::read(const TableExpression& expression, const sql::Table& table) const {
   const auto source = expression.source(table);
   const bool of_column = expression.kind == Part::default_value || expression.kind == Part::generated;
-  return bound({expression.kind, table.name, table.name, expression.name, expression.number,
-                source ? Dependent::Form::source : Dependent::Form::sql},
-               fmt::format("{}{}", expression_head, source.value_or(std::string{expression.sql})),
-               over_row(table, of_column ? table.find_column(expression.name) : nullptr), expression.sql);
+  Dependent out = bound({expression.kind, table.name, table.name, expression.name, expression.number,
+                         source ? Dependent::Form::source : Dependent::Form::sql},
+                        fmt::format("{}{}", expression_head, source.value_or(std::string{expression.sql})),
+                        over_row(table, of_column ? table.find_column(expression.name) : nullptr), expression.sql);
+  if (out.form == Dependent::Form::source) add_ordered_labels(expression.sql, schema(), out.text.references);
+  return out;
 }
 
 std::vector<Dependent> Dependencies::read(const sql::SchemaObject& view) const {

@@ -14,6 +14,7 @@
 #include "pg/query/tree/built_in_routines.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/translate/command_words.hpp"
+#include "pg/translate/fixed_moments.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
@@ -238,16 +239,12 @@ class Binder {
 
   /// Its zone, and the order of its day and month, may be the session's.
   void fix_moment(const queries::Resolutions::Literal& literal, size_t offset) {
-    const bool begins_with_year = literal.text.find_first_not_of("0123456789") == 4;
-    if (is_named_moment(literal.text) || (begins_with_year && literal.type != oid::timestamptz)) return;
-    const auto moment = take_value(literal.text, literal.type, Format::text, context_.zone);
-    const auto* const stored = moment ? std::get_if<std::string>(&*moment) : nullptr;
-    if (stored == nullptr) return;
-    const std::string fixed = text_of_value(literal.type, codec::to_view(*moment), Zone{});
-    if (fixed == literal.text) return;
-    if (!earlier_.empty() && !earlier_.contains(*stored))
+    const auto fixed = fixed_moment_text(literal.text, literal.type, context_.zone);
+    if (!fixed) return;
+    const auto stored = take_value(literal.text, literal.type, Format::text, context_.zone);
+    if (!earlier_.empty() && !earlier_.contains(std::get<std::string>(*stored)))
       queries::stop("22007", fmt::format("'{}' was read with another TimeZone or DateStyle", literal.text));
-    replace_token(offset, sql::quote_text(fixed));
+    replace_token(offset, sql::quote_text(*fixed));
   }
 
   void add_implied() {

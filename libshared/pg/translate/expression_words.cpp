@@ -11,6 +11,7 @@
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/expression_text.hpp"
 #include "sql/schema_text/source_columns.hpp"
 
@@ -44,6 +45,14 @@ std::optional<std::string> like_pattern(std::string_view glob) {
     if (single) ++i;
   }
   return out;
+}
+
+/// PostgreSQL's spelling of a blob or of infinity; nullopt: the literal is neither.
+std::optional<std::string> typed_constant(std::string_view literal) {
+  const auto [kind, text] = sql::DefaultLiteral::decode(literal);
+  if (kind == sql::DefaultLiteral::Kind::blob) return "CAST('\\x" + text + "' AS bytea)";
+  if (kind == sql::DefaultLiteral::Kind::infinity) return "CAST('" + text + "' AS float8)";
+  return std::nullopt;
 }
 
 /// Returns the call of json_type() within the form of queries::json_type_name(); nullptr: the node is none.
@@ -100,7 +109,14 @@ std::string in_postgres_words(std::string_view expression, bool keeps_tree) {
     }
     if (keeps_tree && node.is(sql::NodeKind::call) && s.is_any(word, {"char", "time"}))
       replace(word, sql::quote_name(s.at(word)));
+    if (node.is(sql::NodeKind::literal))
+      if (const auto typed = typed_constant(s.cut(node.span))) replace(node.span.first, *typed);
     if (!node.is(sql::NodeKind::binary)) continue;
+    // No label lies below the first, so the value is compared with itself: that gives NULL for NULL too.
+    if (query.substr(0, s.tokens[node.span.last - 1].end()).ends_with(sql::ordered_labels({})) &&
+        node[1].is(sql::NodeKind::literal))
+      edits.replace(s.tokens[word].offset, s.tokens[node.span.last - 1].end(),
+                    (s.symbol(word, "=") ? "<> " : "= ") + std::string{s.cut(node[0].span)});
     if (keeps_tree && s.symbol(word, "||")) replace(word, " " + std::string{sqlite_concatenation} + " ");
     if (s.is(word, "LIKE")) replace(word, "ILIKE");
     if (s.is(word, "REGEXP") && node.is_negated()) replace(word - 1, "!~");

@@ -1,6 +1,7 @@
 #include "sql/schema_text/default_text.hpp"
 
 #include "sql/parse/lexer.hpp"
+#include "sql/schema_text/expression_text.hpp"
 
 namespace ddb::sql {
 
@@ -18,7 +19,7 @@ DefaultLiteral DefaultLiteral::decode(std::string_view sql) {
 }
 
 std::string declared_default(std::string_view sql) {
-  return tokenize(sql).size() > 2 ? "(" + std::string{sql} + ")" : std::string{sql};
+  return tokenize(sql).size() > 2 || source_of_default(sql) ? "(" + std::string{sql} + ")" : std::string{sql};
 }
 
 std::string_view recorded_default(std::string_view clause) {

@@ -1,0 +1,53 @@
+#include "pg/translate/fixed_moments.hpp"
+
+#include <map>
+
+#include "pg/parse/scan.hpp"
+#include "pg/query/bind/resolutions.hpp"
+#include "pg/query/parts.hpp"
+#include "pg/translate/binding.hpp"
+#include "pg/type/composite.hpp"
+#include "pg/type/datetime.hpp"
+#include "pg/type/values.hpp"
+
+namespace ddb::pg {
+
+std::optional<std::string> fixed_moment_text(const std::string& literal, uint32_t type, const Zone& zone) {
+  const bool begins_with_year = literal.find_first_not_of("0123456789") == 4;
+  if (!is_moment(type) || is_named_moment(literal) || (begins_with_year && type != oid::timestamptz)) return std::nullopt;
+  const auto moment = take_value(literal, type, Format::text, zone);
+  if (!moment || !std::holds_alternative<std::string>(*moment)) return std::nullopt;
+  std::string fixed = text_of_value(type, codec::to_view(*moment), Zone{});
+  return fixed == literal ? std::nullopt : std::optional{std::move(fixed)};
+}
+
+void fix_moments(const Reading& reading, const Node& expression, const sql::Table& table, const std::vector<std::string>& rows,
+                 sql::Edits& edits, const sql::Column* column) {
+  const std::vector<const Node*> constants = nodes_with(expression, "sval");
+  if (constants.empty()) return;
+  queries::Resolutions found;
+  const auto bound = reading.with_context([&](queries::Context context) {
+    context.resolutions = &found;
+    queries::Site site{.column = column};
+    for (const std::string& row : rows) site.rows.push_back(bound_row(table, row, context));
+    queries::bind_part(expression, reading.text.size(), context, std::move(site));
+  });
+  if (!bound) return;
+  std::map<size_t, std::string> fixed;  // by offset, because some nodes are bound twice
+  for (const auto& literal : found.literals)
+    for (const Node* const constant : constants)  // others are those of views and functions
+      if (constant->offset() == literal.offset && (*constant)["sval"].text() == literal.text)
+        if (auto text = fixed_moment_text(literal.text, literal.type, reading.zone)) fixed[literal.offset] = *std::move(text);
+  for (const auto& [offset, text] : fixed)
+    edits.replace(offset, offset + first_token(reading.text.substr(offset)).end(), sql::quote_text(text));
+}
+
+void fix_moments_of_domain(const Reading& reading, const Node& expression, std::string_view type, sql::Edits& edits) {
+  sql::Table table;
+  sql::Column& value = table.columns.emplace_back();
+  value.id = 1, value.name = "value", value.type = as_declared(type_of(type_written(reading.schema, type).oid).name);
+  const bool is_default = nodes_with(expression, "fields").empty() && is_moment(declared_type(value.type).oid);
+  fix_moments(reading, expression, table, {""}, edits, is_default ? &value : nullptr);
+}
+
+}  // namespace ddb::pg
