@@ -8,7 +8,7 @@ test_computes=20
 . "$top/t/lib/postgresql.sh"
 
 # Each seed has ten expressions in each of the thirteen places.
-seeds=$(test_size 2 24)
+seeds=$(test_size 3 24)
 wanted=$((seeds * 130))
 
 count_of() {
@@ -57,7 +57,7 @@ test_expect_success 'a source follows a rename in the dialect of SQLite, ddb-dum
 	cluster_up && pg_up shared && answer "CREATE TABLE spelled (flag bool, n int GENERATED ALWAYS AS (flag::int) STORED)" &&
 	ddb-route -c "ALTER TABLE spelled RENAME flag TO mark" &&
 	ddb-dump | ddb-route --data dumped && ddb-backup full kept && ddb-backup restore --data restored kept &&
-	pg_up dumped --data dumped && pg_dump | grep -F "AS (mark::int) STORED" &&
-	pg_up restored --data restored && pg_dump | grep -F "AS (mark::int) STORED"
+	pg_up dumped --data dumped && pg_dump | grep -F "AS ((mark)::integer) STORED" &&
+	pg_up restored --data restored && pg_dump | grep -F "AS ((mark)::integer) STORED"
 '
 test_done

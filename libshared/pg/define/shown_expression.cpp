@@ -274,6 +274,17 @@ class ShownExpression {
     return called(is_quoted ? shown_identifier(node["funcname"].back().text()) : word_of(node), std::move(given),
                   is_function && !is_overloaded);
   }
+  /// SQLite's date() and substr() give texts, but PostgreSQL's first never does, and its second only for a string.
+  static uint32_t result_type(const std::string& function, const Shown& first) {
+    const uint32_t usual = type_of_function(function);
+    if (usual != oid::text) return usual;
+    const auto overloads = queries::signatures_of(function == "trim" ? "btrim" : function);
+    const auto gives_text = [](const queries::Signature& one) { return one.returns.front().second == oid::text; };
+    const bool may_be_string = first.type == oid::unknown || first.is_string();
+    const bool is_text =
+        std::ranges::all_of(overloads, gives_text) || (may_be_string && std::ranges::any_of(overloads, gives_text));
+    return is_text && function != "date" && function != "time" ? usual : uint32_t{oid::unknown};
+  }
   /// `takes_text`: a varchar among the arguments is cast to that.
   Shown called(const std::string& function, std::vector<Shown> given, bool takes_text) const {
     const bool picks = std::ranges::count(std::array{"coalesce", "nullif", "greatest", "least"}, function) > 0;
@@ -283,9 +294,7 @@ class ShownExpression {
               .has_language = std::ranges::any_of(given, &Shown::has_language)};
     for (Shown& one : given)
       if (one.type == oid::varchar && takes_text && !out.may_be_padded && !out.may_be_array) as_text(one);
-    // SQLite's substr() and date() give texts, but PostgreSQL's only for one.
-    const bool is_of_other = !given.empty() && given[0].type != oid::unknown && !given[0].is_string();
-    const uint32_t usual = type_of_function(function), type = usual == oid::text && is_of_other ? uint32_t{oid::unknown} : usual;
+    const uint32_t type = result_type(function, given.empty() ? Shown{} : given[0]);
     if (given.size() == 2 && function == "tsvector_concat")
       return {.text = operand(given[0], Strength::sum) + " || " + closed(given[1]), .strength = Strength::sum, .type = type};
     if (given.size() == 2 && function.starts_with("ts_match_")) return compared(given[0], "@@", given[1]);
