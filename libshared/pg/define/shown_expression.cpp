@@ -36,12 +36,14 @@ struct Shown {
   bool is_constant = false;
   bool may_be_padded = false;  // it may be a char(n) or a citext, which a cast to text beside it would convert too
   bool may_be_array = false;
-  bool has_language = false;  // it reads a column that queries compare in a language's order
+  bool may_be_binary = false;  // it may be a bytea or a string of bits, which have some functions of texts too
+  bool has_language = false;   // it reads a column that queries compare in a language's order
 
   bool is_plain_text() const { return type == oid::text || type == oid::varchar; }
   bool is_string() const { return is_plain_text() || type == oid::bpchar; }
   void set_type(uint32_t own) {
     type = own, may_be_padded = own == oid::bpchar || own == oid::citext, may_be_array = queries::is_array(own);
+    may_be_binary = own == oid::bytea || is_bits(own);
   }
 };
 
@@ -166,6 +168,7 @@ class ShownExpression {
             .strength = strength,
             .type = is_text ? uint32_t{oid::text} : uint32_t{oid::unknown},
             .may_be_array = of_arrays,
+            .may_be_binary = left.may_be_binary || other.may_be_binary,
             .has_language = joins && (left.has_language || other.has_language)};
   }
 
@@ -280,7 +283,7 @@ class ShownExpression {
     if (usual != oid::text) return usual;
     const auto overloads = queries::signatures_of(function == "trim" ? "btrim" : function);
     const auto gives_text = [](const queries::Signature& one) { return one.returns.front().second == oid::text; };
-    const bool may_be_string = first.type == oid::unknown || first.is_string();
+    const bool may_be_string = (first.type == oid::unknown && !first.may_be_binary) || first.is_string();
     const bool is_text =
         std::ranges::all_of(overloads, gives_text) || (may_be_string && std::ranges::any_of(overloads, gives_text));
     return is_text && function != "date" && function != "time" ? usual : uint32_t{oid::unknown};
@@ -291,6 +294,7 @@ class ShownExpression {
     Shown out{.text = "",
               .may_be_padded = picks && std::ranges::any_of(given, &Shown::may_be_padded),
               .may_be_array = (picks || function.starts_with("array_")) && std::ranges::any_of(given, &Shown::may_be_array),
+              .may_be_binary = std::ranges::any_of(given, &Shown::may_be_binary),
               .has_language = std::ranges::any_of(given, &Shown::has_language)};
     for (Shown& one : given)
       if (one.type == oid::varchar && takes_text && !out.may_be_padded && !out.may_be_array) as_text(one);
