@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/overloaded.hpp"
+#include "pg/execute/leniency_uses.hpp"
 #include "pg/execute/statement_traits.hpp"
 #include "pg/parse/parameters.hpp"
 #include "pg/protocol/copy_out.hpp"
@@ -47,6 +48,7 @@ SqlResult<void> Dispatcher::ready_to_run(const Statement& statement) {
 }
 
 Tag Dispatcher::perform(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
+  if (auto used = use_leniencies(statement, parameters, state.settings, output); !used) return std::unexpected(used.error());
   const size_t outer = state.identities.size();
   for (const sql::StatedIdentity& one : statement.identities) state.identities.push_back(one);
   const auto run = [&] {
@@ -232,7 +234,9 @@ Tag Dispatcher::run_prepared(const Statement& execute, const ExecuteCommand& com
   std::vector<sql::Parameter> parameters;
   if (!values.empty()) {
     ReturnedRows sink;
-    must(unplaced(executor.execute_sql(*must(planner.read(values)), {}, sink)));
+    const auto query = must(planner.read(values));
+    must(use_leniencies(*query, {}, state.settings, output));
+    must(unplaced(executor.execute_sql(*query, {}, sink)));
     for (codec::Value& value : sink.kept.rows.at(0)) parameters.push_back({.name = {}, .value = std::move(value)});
   }
   if (!command.head.empty()) {

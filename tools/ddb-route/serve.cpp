@@ -37,6 +37,7 @@
 #include "pg/server.hpp"
 #include "policy/locality.hpp"
 #include "server/probe_host.hpp"
+#include "sql/parse/leniency.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::route {
@@ -464,6 +465,9 @@ class Daemon {
     const auto& suspensions = client::PushdownSuspensions::of_process();
     out.counter("ddb_pushdown_suspensions_total", "Times that pushdown was suspended after the loss of a node.", suspensions.begun());
     out.counter("ddb_pushdown_withheld_total", "Reads that were sent without their pushdown.", suspensions.withheld());
+    out.family(net::Exposition::Type::counter, "ddb_leniencies_total", "Uses of what ddb.strict would refuse or do otherwise.");
+    for (const sql::LeniencyRow& row : sql::leniency_table())
+      out.sample({{"leniency", row.name}}, static_cast<double>(sql::uses_of(row.leniency)));
   }
 
   void add_metrics(net::Exposition& out) {

@@ -217,7 +217,7 @@ sql::Rights rights_in(const Environment& environment, const sql::Schema& schema,
 }
 
 std::vector<std::string> usable_part(std::vector<std::string> path, const Environment& environment, const sql::Schema& schema) {
-  const bool strict = environment.settings->parsed().strict;
+  const bool strict = environment.settings->strictness().forbids(sql::Leniency::schema_privilege);
   if (!strict && (!schema.access || schema.access->revocations.empty())) return path;
   const sql::Rights rights = rights_in(environment, schema, environment.role);
   std::erase_if(path, [&](const std::string& name) {

@@ -196,7 +196,8 @@ bool needs_valid_value(std::string_view key, const SettingType& type) {
 }
 
 /// 0A000 for a value that would change answers in PostgreSQL, and does not here.
-SqlResult<void> check_supported(std::string_view key, const BuiltInSetting& setting, std::string_view value, bool strict) {
+SqlResult<void> check_supported(std::string_view key, const BuiltInSetting& setting, std::string_view value,
+                                sql::Strictness strictness) {
   static constexpr std::pair<std::string_view, const char*> remedies[]{
       {"array_nulls", "write \"NULL\" in quotes"},
       {"default_with_oids", "add a column for the number"},
@@ -210,7 +211,8 @@ SqlResult<void> check_supported(std::string_view key, const BuiltInSetting& sett
     if (name == key) return refused(remedy);
   const std::string_view locale = value.substr(0, value.find('.'));
   const bool is_english = locale.empty() || locale == "C" || locale == "POSIX" || locale == "en_US";
-  if (strict && !is_english && key.starts_with("lc_") && key != "lc_messages") return refused("format such values in the client");
+  if (!is_english && key.starts_with("lc_") && key != "lc_messages" && !strictness.allows(sql::Leniency::locale_setting))
+    return refused("format such values in the client");
   return {};
 }
 
@@ -242,10 +244,11 @@ SqlResult<void> Settings::set(std::string_view name, std::string_view text, bool
   std::string wanted{text};
   if (const BuiltInSetting* const setting = find_built_in_setting(key)) {
     if (setting->kind >= Known::fixed) return refuse("55P02", fmt::format("parameter \"{}\" cannot be changed", setting->name));
-    const bool strict = value_of("ddb.strict") == "on";
+    const sql::Strictness strictness{value_of("ddb.strict") == "on"};
     if (auto valid = normal(key, setting->type, text, *value_of(key))) wanted = *std::move(valid);
-    else if (strict || needs_valid_value(key, setting->type)) return bad_value(setting->name, text);
-    if (auto supported = check_supported(key, *setting, wanted, strict); !supported) return supported;
+    else if (needs_valid_value(key, setting->type) || !strictness.allows(sql::Leniency::setting_value))
+      return bad_value(setting->name, text);
+    if (auto supported = check_supported(key, *setting, wanted, strictness); !supported) return supported;
   } else if (key.contains('.')) {
     initial_.try_emplace(key);
   } else {
@@ -365,7 +368,7 @@ const Settings::Parsed& Settings::parse() const {
       .float_digits = std::min<int8_t>(number_in<int8_t>(value("extra_float_digits")).value_or(1), 1),
   });
   parsed_.batches = sql::find_batch_mode(value("ddb.batches")).value_or(sql::BatchMode::automatic);
-  parsed_.strict = value("ddb.strict") == "on";
+  parsed_.strictness = sql::Strictness{value("ddb.strict") == "on"};
   const std::string_view level = value("transaction_isolation");
   parsed_.isolation = level == "serializable"      ? env::Isolation::serializable
                       : level == "repeatable read" ? env::Isolation::snapshot

@@ -13,6 +13,7 @@
 #include "pg/type/encoding.hpp"
 #include "pg/type/error.hpp"
 #include "pg/type/zone.hpp"
+#include "sql/parse/leniency.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/row/batch_mode.hpp"
 
@@ -58,7 +59,7 @@ class Settings {
     env::Isolation isolation = env::Isolation::read_committed;
     bool read_only = false;  // transaction_read_only
     bool standard_strings = true;
-    bool strict = false;  // ddb.strict
+    sql::Strictness strictness{false};
     sql::BatchMode batches = sql::BatchMode::automatic;
     // Milliseconds; zero: none.
     int64_t statement_timeout = 0;
@@ -76,6 +77,8 @@ class Settings {
   /// Changes whenever a value may have.
   uint64_t version() const { return version_; }
 
+  /// ddb.strict.
+  sql::Strictness strictness() const { return parsed().strictness; }
   /// client_encoding.
   const Encoding& encoding() const { return parsed().encoding; }
   /// TimeZone.

@@ -20,6 +20,7 @@
 #include "pg/define/targets.hpp"
 #include "pg/define/view_options.hpp"
 #include "pg/parse/layout.hpp"
+#include "pg/query/tree/lenient_check.hpp"
 #include "pg/query/tree/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/expression_words.hpp"
@@ -222,7 +223,8 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
   const bool conditional = bool{node["missing_ok"]};
   const Node& given = node["def"];
   const bool cascades = node["behavior"].text() == "DROP_CASCADE";
-  if (text.reading().strict) check_column_change(table, node);
+  queries::check_unless_lenient(text.reading().strictness, sql::Leniency::column_clauses,
+                                [&] { check_column_change(table, node); });
   if (kind == "AT_DropExpression") return drop_expression(name, conditional);
   if (kind == "AT_AddColumn" || kind == "AT_AddConstraint") return add({&text, &given}, conditional);
   if (kind == "AT_AlterColumnType") {

@@ -7,6 +7,7 @@
 
 #include "pg/query/bind/collations.hpp"
 #include "pg/query/bind/conversions.hpp"
+#include "pg/query/tree/missing_names.hpp"
 #include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/domains.hpp"
@@ -48,7 +49,10 @@ bool needs_text_affinity(const Text& text, const Node& type) {
   if (checked_type(as_declared(name)) != oid::unknown || !sql::stored_spelling(text.schema(), text.named(type["names"])).empty())
     return false;
   if (is_listed_in(of_postgres, name)) return name == "xml";
-  if (text.reading().strict) stop("42704", fmt::format("type \"{}\" does not exist", name), type.offset());
+  if (!text.reading().strictness.allows(sql::Leniency::unknown_type)) {
+    if (queries::is_missing_type(name)) unsupported("a column of type " + name, type.offset(), "declare it as text");
+    stop("42704", fmt::format("type \"{}\" does not exist", name), type.offset());
+  }
   const uint32_t by_affinity = declared_type(name).oid;
   return by_affinity != oid::text && by_affinity != oid::bytea && !is_listed_in(of_others, name);
 }
@@ -57,7 +61,8 @@ std::string type_declaration(const Text& text, const Node& type) {
   const Node& names = type["names"];
   const std::string name{names.back().text()};
   // A char without a length has one character. Without ddb.strict it has any number, as in SQLite.
-  const bool is_one_character = name == "bpchar" && type["typmods"] && modifiers(type).empty() && text.reading().strict;
+  const bool is_one_character = name == "bpchar" && type["typmods"] && modifiers(type).empty() &&
+                                !text.reading().strictness.allows(sql::Leniency::unlimited_char);
   const std::string numbers = is_one_character ? "(1)" : modifiers(type);
   const bool array = bool{type["arrayBounds"]}, own = names.at(0).text() == "pg_catalog";
   type["typmods"].skip();
@@ -109,7 +114,7 @@ std::string declaration(const Text& text, const Node& type, const Node& collatio
   const auto order = queries::find_collation_named(text.schema(), text.reading().path, collation["collname"]);
   const uint32_t declared = declared_type(out).oid;
   if (queries::is_collatable(declared)) return declared_with(std::move(out), order.value_or(""));
-  if (collation && order && text.reading().strict)
+  if (collation && order && !text.reading().strictness.allows(sql::Leniency::misplaced_collation))
     stop("42804", "collations are not supported by type " + queries::words_of(declared), collation.offset());
   return out;
 }

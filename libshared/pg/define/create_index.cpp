@@ -224,8 +224,10 @@ Command create_index(const Text& text, const Node& root) {
     included.skip();
   }
   std::string name = root["idxname"] ? beside(text.schema(), table.name, root["idxname"].text()) : "";
-  if (name.empty() && text.reading().strict)
+  if (name.empty()) {
     name = cut_generated_name(text.schema(), table.name, usual_index_name(table.name, root));
+    if (!name.empty() && text.reading().strictness.allows(sql::Leniency::long_name)) name.clear();
+  }
   if (name.empty()) name = free_index_name(text.schema(), usual_index_name(table.name, root));
   name = root["if_not_exists"] ? sql::twin_or_same(text.schema(), name) : unused_spelling(text.schema(), name);
   if (root["idxname"]) text.reading().state(name, {sql::ObjectKind::index, "", std::string{root["idxname"].text()}});

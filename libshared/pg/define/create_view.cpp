@@ -131,7 +131,8 @@ CreateAsCommand table_of_query(const Text& text, const Node& into, const std::st
 
 std::string view_text(const Text& text, const std::string& head, Part query) {
   auto written = stored_query(text.words(query), text.reading(), true);
-  if (!written && written.error().sqlstate == "42P01" && !has_namespaces(text.schema()) && !text.reading().strict) {
+  if (!written && written.error().sqlstate == "42P01" && !has_namespaces(text.schema()) &&
+      text.reading().strictness.allows(sql::Leniency::missing_table)) {
     // To SQLite its table may come later.
     if (means_the_same(text, query))
       return head + " AS " + must(in_sqlite(with_temporary_names(text.text(query), text.reading())));

@@ -9,6 +9,7 @@
 #include "pg/define/refusals.hpp"
 #include "pg/define/targets.hpp"
 #include "pg/parse/source_text.hpp"
+#include "pg/query/tree/lenient_check.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/type/name_resolver.hpp"
 #include "pg/type/namespaces.hpp"
@@ -56,30 +57,39 @@ class ExactNames {
         is_exact_{is_exact} {}
 
   void check() {
-    if (created_ && reading_.strict && created_.peek("relpersistence").text() != "t") check_creation();
+    if (created_ && created_.peek("relpersistence").text() != "t") check_creation();
     if (root_.is("CreateStmt")) own_names_.push_back(created_.peek("relname").text());  // it may refer to itself
     visit(root_);
   }
 
  private:
+  bool allows(sql::Leniency leniency) const { return reading_.strictness.allows(leniency); }
+
+  /// `check` throws if a name is not exact.
+  void check_name(const auto& check) const {
+    if (is_exact_) check();
+    else queries::check_unless_lenient(reading_.strictness, sql::Leniency::inexact_name, check);
+  }
+
   void check_creation() const {
     const auto is_system = [](const std::string& space) { return space.starts_with("pg_"); };
     if (!schema_in(created_).empty()) return require(sql::Right::create, schema_in(created_));
-    if (reading_.path && std::ranges::all_of(*reading_.path, is_system))
+    if (reading_.path && std::ranges::all_of(*reading_.path, is_system) && !allows(sql::Leniency::empty_search_path))
       define::stop("3F000", "no schema has been selected to create in");
     require(sql::Right::create, reading_.path ? creation_schema(*reading_.path) : "public");
   }
 
   void require(sql::Right right, std::string_view space) const {
-    const auto scope = reading_.strict && !space.empty() ? sql::find_scope(reading_.schema, space) : std::nullopt;
-    if (scope && !reading_.rights.holds(right, *scope)) define::stop(sql::denied_in(reading_.schema, *scope, right));
+    const auto scope = !space.empty() ? sql::find_scope(reading_.schema, space) : std::nullopt;
+    if (scope && !reading_.rights.holds(right, *scope) && !allows(sql::Leniency::schema_privilege))
+      define::stop(sql::denied_in(reading_.schema, *scope, right));
   }
 
   void visit(const Node& node) {
     if (node.size() == 0 || &node == &created_ || &node == refreshed_) return;
     if (node.member() == "lockedRels" || node.member() == "schemaElts") return;
     if (node.peek("relname")) check_relation(node);
-    if (is_exact_) check_other_names(node);
+    check_other_names(node);
     const size_t visible = own_names_.size();
     for (const Node& part : node.peek("withClause").peek("ctes")) own_names_.push_back(part.peek("ctename").text());
     for (const Node& child : node) visit(child);
@@ -89,15 +99,16 @@ class ExactNames {
   void check_other_names(const Node& node) const {
     if (const Node& names = node.peek("names"); names && !node.peek("pct_type")) {
       require(sql::Right::usage, schema_in(names));
-      if (checked_type(as_declared(names.back().text())) == oid::unknown) define::skips_type(names, may_be_missing(), reading_);
+      if (checked_type(as_declared(names.back().text())) == oid::unknown)
+        check_name([&] { define::skips_type(names, may_be_missing(), reading_); });
     }
     if (const Node& names = node.peek("funcname"); names && &names != &created_) {
       require(sql::Right::usage, schema_in(names));
       const std::string_view name = names.back().text();
       const bool is_stored_name = place_of(reading_.schema, name).name != name;
-      if (!is_stored_name && !queries::is_built_in(name)) define::skips_routine(names, false, reading_);
+      if (!is_stored_name && !queries::is_built_in(name)) check_name([&] { define::skips_routine(names, false, reading_); });
     }
-    if (reading_.strict && (node.is("InsertStmt") || node.is("UpdateStmt"))) check_assigned(node);
+    if (node.is("InsertStmt") || node.is("UpdateStmt")) check_assigned(node);
   }
 
   bool may_be_missing() const { return bool{root_.peek("missing_ok")}; }
@@ -107,13 +118,23 @@ class ExactNames {
     if (space.empty() &&
         (std::ranges::count(own_names_, name) > 0 || (reading_.variables != nullptr && reading_.variables->table(name))))
       return;
-    require(sql::Right::usage, space);
+    require(sql::Right::usage, space.empty() ? searched_schema(name) : space);
     const sql::SchemaObject* const hidden = define::hidden_object_named(space, name, reading_);
-    if (is_exact_ || hidden != nullptr) define::skips_relation(space, name, may_be_missing(), reading_);
+    const auto check = [&] { define::skips_relation(space, name, may_be_missing(), reading_); };
+    if (hidden != nullptr) check();
+    else check_name(check);
     // These also name composite types: ALTER TYPE, and LIKE.
     const bool takes_types = root_.is("AlterTableStmt") || root_.is("RenameStmt") || root_.is("CreateStmt");
     if (hidden != nullptr && hidden->kind() == sql::ObjectKind::composite && !takes_types)
       define::stop("42809", fmt::format("\"{}\" is a composite type", name), relation.offset());
+  }
+
+  /// The schema of the path that has the relation; empty: none. Only without ddb.strict does the path keep one that lacks USAGE.
+  std::string_view searched_schema(std::string_view relation) const {
+    if (!reading_.path) return {};
+    const std::string stored = NameResolver{reading_.schema, reading_.path}.relation("", relation);
+    const auto found = std::ranges::find(*reading_.path, place_of(reading_.schema, stored).schema);
+    return found == reading_.path->end() ? std::string_view{} : *found;
   }
 
   void check_assigned(const Node& change) const {
@@ -124,7 +145,7 @@ class ExactNames {
     for (const Node& target : change.peek(change.is("InsertStmt") ? "cols" : "targetList")) {
       const std::string_view name = target.peek("name").text();
       const sql::Column* const column = table == nullptr ? nullptr : table->find_column(name);
-      if (column != nullptr && column->name != name)
+      if (column != nullptr && column->name != name && !allows(sql::Leniency::column_case))
         define::stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", name, table->name), target.offset());
     }
   }
@@ -165,8 +186,8 @@ void find_database_names(const Node& node, const Reading& reading, std::vector<s
 }  // namespace
 
 SqlResult<void> check_exact_names(const Node& root, const Reading& reading) {
-  const bool is_exact = reading.strict || reading.exact_names || root.type().ends_with("PolicyStmt");
-  if (!is_exact && reading.schema.objects().empty()) return {};
+  const bool is_exact = reading.exact_names || root.type().ends_with("PolicyStmt");
+  if (!is_exact && !reading.strictness.is_of_client() && reading.schema.objects().empty()) return {};
   return define::caught([&] { ExactNames{root, reading, is_exact}.check(); });
 }
 

@@ -48,7 +48,8 @@ void TableChanges::change_default(const Text& text, const Node& node, Part part)
     stop_column("42601", table, name, "is an identity column");
   const bool is_key = column != nullptr && column->id == table.rowid_alias;
   if (!node["def"] && is_key && table.id < temporary_ids) {
-    if (!text.reading().strict) return set_default(name, std::string{dropped_key_default});
+    if (text.reading().strictness.allows(sql::Leniency::kept_numbering))
+      return set_default(name, std::string{dropped_key_default});
     end_numbering(with_own_sequence(schema_, table));
   }
   if (!node["def"]) return set_default(name, "");
@@ -97,7 +98,7 @@ void TableChanges::change_identity(const Text& text, const Node& node) {
   if (!found && !is_identity) stop_column("55000", table, name, "is not an identity column");
   if (kind == "AT_DropIdentity") {
     set_default(name, "");
-    if (is_key && text.reading().strict) end_numbering(without_numbering(table));
+    if (is_key && !text.reading().strictness.allows(sql::Leniency::kept_numbering)) end_numbering(without_numbering(table));
     if (found && !is_key) run({"DROP TABLE " + sql::quote_name(found->table->name)});
     return;
   }

@@ -54,13 +54,13 @@ class LongNames {
     for (const auto& [id, trigger] : schema.triggers) add(trigger.identity.name);
   }
 
-  std::string_view meant_by(const std::string& name, bool strict) const {
+  std::string_view meant_by(const std::string& name, bool cuts) const {
     if (known_.contains(name)) return name;
     const std::string cut{cut_name(name)};
     if (known_.contains(cut)) return cut_name(name);
-    const auto whole = wholes_.find(strict ? cut : name);
+    const auto whole = wholes_.find(cuts ? cut : name);
     if (whole != wholes_.end() && whole->second.size() == 1) return *whole->second.begin();
-    return strict ? cut_name(name) : name;
+    return cuts ? cut_name(name) : name;
   }
 
  private:
@@ -125,7 +125,9 @@ std::optional<std::string> with_known_lengths(const Node& root, const Reading& r
   std::optional<LongNames> names;
   std::string text = with_fitted_names(reading.text, cut_name_min, [&](const std::string& name) {
     if (!names) names.emplace(reading.schema, names_constraint(root));
-    const std::string_view meant = names->meant_by(name, reading.strict && !has_variables);
+    const std::string_view whole = names->meant_by(name, false), cut = names->meant_by(name, true);
+    const std::string_view meant =
+        has_variables || whole == cut || reading.strictness.allows(sql::Leniency::long_name) ? whole : cut;
     return has_variables && meant.size() > name.size() ? name : std::string{meant};
   });
   return text == reading.text ? std::nullopt : std::optional{std::move(text)};

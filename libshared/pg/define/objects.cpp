@@ -100,7 +100,8 @@ std::optional<Command> drop_relations(const Text& text, const Node& root) {
   for (const Node& names : root["objects"]) {
     if (skips_object(root, names, text.reading())) continue;
     const sql::Index* const index = kind == "INDEX" ? text.schema().find_index(text.named(names)) : nullptr;
-    if (index != nullptr && index->identity.kind == sql::ObjectKind::constraint && text.reading().strict)
+    if (index != nullptr && index->identity.kind == sql::ObjectKind::constraint &&
+        !text.reading().strictness.allows(sql::Leniency::dropped_kind))
       stop(SqlState::dependent_objects_still_exist,
            fmt::format("cannot drop index {0} because constraint {0} requires it", index->identity.name),
            "use ALTER TABLE ... DROP CONSTRAINT");

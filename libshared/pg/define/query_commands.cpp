@@ -51,13 +51,14 @@ void take_forced(const std::string& name, const Node& columns, CopyCommand& out)
 }
 
 /// A COPY TO that lists no columns leaves out the generated ones, so that its rows can be loaded again.
-void take_columns(const Node& names, const sql::Table& table, bool strict, CopyCommand& out) {
+void take_columns(const Node& names, const sql::Table& table, const sql::Strictness& strictness, CopyCommand& out) {
   const auto is_given = [](const sql::Column& one) { return one.generated == sql::Generated::no; };
   for (const std::string& name : define::names_of(names)) {
     if (const sql::Column* const column = table.find_column(name);
-        column != nullptr && !is_given(*column) && (strict || out.from))
+        column != nullptr && !is_given(*column) && (out.from || !strictness.allows(sql::Leniency::copy_columns)))
       stop("42P10", "column \"" + name + "\" is a generated column");
-    if (strict && is_named(out.columns, name)) stop("42701", "column \"" + name + "\" specified more than once");
+    if (is_named(out.columns, name) && !strictness.allows(sql::Leniency::copy_columns))
+      stop("42701", "column \"" + name + "\" specified more than once");
     out.columns.push_back(name);
   }
   if (names || std::ranges::all_of(table.columns, is_given)) return;
@@ -111,7 +112,7 @@ Command copy(const Node& node, const Reading& reading) {
   CopyCommand out{.from = says(node, "is_from"), .table = {}, .columns = {}, .query = {}, .escape = 0};
   if (node["relation"]) out.table = existing_name(node["relation"], reading);
   const sql::Table table = define::table_named(reading.schema, out.table);
-  take_columns(node["attlist"], table, reading.strict, out);
+  take_columns(node["attlist"], table, reading.strictness, out);
   if (node["query"]) {
     if (!node["query"].is("SelectStmt") && !node["query"]["returningList"])
       stop("0A000", "COPY query must have a RETURNING clause");
@@ -123,7 +124,7 @@ Command copy(const Node& node, const Reading& reading) {
   take_format(node["options"], out);
   for (const Node& option : node["options"]) take_option(option, out);
   if (node["whereClause"]) take_filter(node["whereClause"], table, reading, out);
-  if (reading.strict) out.freeze = false;  // it would commit early
+  if (out.freeze) out.freeze = reading.strictness.allows(sql::Leniency::copy_freeze);  // it would commit early
   if (out.escape == 0) out.escape = out.quote;
   if (!out.csv && out.delimiter == '\\') stop("22023", R"(COPY delimiter cannot be "\")");
   if (out.csv && out.delimiter == out.quote) stop("22023", "COPY delimiter and quote must be different");

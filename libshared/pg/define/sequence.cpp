@@ -96,7 +96,7 @@ std::vector<std::string> with_own_sequence(const sql::Schema& schema, const sql:
 }
 
 SequenceOptions SequenceOptions::of(const Text& text, const Node& list) {
-  SequenceOptions out{.strict = text.reading().strict};
+  SequenceOptions out{.strictness = text.reading().strictness};
   for (const Node& option : list) {
     const std::string name{option["defname"].text()};
     const Node& value = option["arg"];
@@ -110,7 +110,8 @@ SequenceOptions SequenceOptions::of(const Text& text, const Node& list) {
     else if (name == "generated") said = value.number() == 'a' ? 1 : 0;  // ALWAYS
     else if (name == "as") said = type_of(type_of_cast(value["names"].back().text())).size;
     else if (value) said = option_number(text, option);
-    if (out.strict && name == "as" && !is_integer(type_of_cast(value["names"].back().text())))
+    if (name == "as" && !is_integer(type_of_cast(value["names"].back().text())) &&
+        !out.strictness.allows(sql::Leniency::sequence_limits))
       stop("22023", "sequence type must be smallint, integer, or bigint");
   }
   return out;
@@ -131,11 +132,14 @@ sql::Sequence SequenceOptions::sequence(const std::optional<sql::Sequence>& befo
   const bool up = out.increment > 0;
   const int64_t top = highest_in(out.bytes);
   // The end that it counts to follows its type. START WITH 0 lowers MINVALUE, as earlier releases took it without.
+  const bool has_minimum = values.contains("minvalue") && values.at("minvalue");
+  const bool starts_lower =
+      !before && up && !has_minimum && given("start", 1) < 1 && strictness.allows(sql::Leniency::sequence_limits);
   if (!before || values.contains("minvalue") || (!up && out.min == -top_before - 1))
-    out.min = given("minvalue", up ? std::min<int64_t>(1, before || strict ? 1 : given("start", 1)) : -top - 1);
+    out.min = given("minvalue", !up ? -top - 1 : starts_lower ? given("start", 1) : 1);
   if (!before || values.contains("maxvalue") || (up && out.max == top_before)) out.max = given("maxvalue", up ? top : -1);
   out.start = given("start", before ? out.start : out.origin());
-  if (strict && (out.max > top || out.min < -top - 1))
+  if ((out.max > top || out.min < -top - 1) && !strictness.allows(sql::Leniency::sequence_limits))
     stop("22023", "MINVALUE or MAXVALUE is out of range for the sequence's type");
   if (!before || values.contains("start") || values.contains("maxvalue") || values.contains("increment") ||
       out.min != before->min)

@@ -16,7 +16,7 @@ struct SequenceOptions {
   /// By the grammar's names. nullopt: it has no number, as in NO MINVALUE. "as" is in bytes; "cycle" and "owned_by" are 0 or 1.
   std::map<std::string, std::optional<int64_t>> values = {};
   std::string name = {};  // SEQUENCE NAME
-  bool strict = false;    // ddb.strict
+  sql::Strictness strictness = {};
 
   /// Of a list of DefElem.
   static SequenceOptions of(const Text& text, const Node& list);

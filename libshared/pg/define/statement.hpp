@@ -24,6 +24,7 @@ struct Statement {
     std::vector<uint32_t> types;      // that the client has declared
     uint64_t role = sql::everybody;   // which decides what `path` means
     Styles styles = {};               // which its casts to text follow
+    sql::Strictness strictness = {};
   };
 
   /// What the last portal made of `columns`, for the next one with the same formats and types.
@@ -57,6 +58,7 @@ struct Statement {
   std::vector<std::string> warnings = {};  // for the client, whenever it succeeds
   std::shared_ptr<const Described> described = {};
   sql::StatedIdentities identities = {};  // of the objects that it creates or renames
+  sql::LeniencyUses leniencies = {};
 
   const std::string& sql() const { return written.sql; }
   bool is_sql() const { return std::holds_alternative<SqlCommand>(command); }

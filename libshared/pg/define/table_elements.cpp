@@ -20,6 +20,7 @@
 #include "pg/define/sequence.hpp"
 #include "pg/define/stored_expression.hpp"
 #include "pg/define/strict_columns.hpp"
+#include "pg/query/tree/lenient_check.hpp"
 #include "pg/query/tree/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/defaults.hpp"
@@ -91,8 +92,9 @@ class ElementWriter {
 
   /// An expression may name a column that comes later, so all are declared first.
   Elements write(std::span<const Element> elements) {
-    cuts_names_ =
-        std::ranges::any_of(elements, [](const Element& one) { return one.text != nullptr && one.text->reading().strict; });
+    for (const Element& element : elements)
+      if (element.text != nullptr && element.text->reading().strictness.is_of_client())
+        strictness_ = element.text->reading().strictness;
     for (const Element& element : elements)
       if (element.node != nullptr && is_kind(*element.node, "PRIMARY")) key_ = names_of((*element.node)["keys"]);
     std::vector<std::pair<size_t, NewColumn>> columns;
@@ -128,9 +130,11 @@ class ElementWriter {
   }
 
  private:
+  bool is_long(const std::string& usual) const { return !cut_generated_name(schema_, table_.name, usual).empty(); }
+
   /// What PostgreSQL makes of a generated name that is too long; empty: it stays as it is.
   std::string cut_name(const std::string& usual) {
-    if (!cuts_names_) return {};
+    if (!is_long(usual) || strictness_.allows(sql::Leniency::long_name)) return {};
     const auto others = sql::named_constraints(table_, sql::foreign_keys(schema_, table_));
     const auto is_taken = [&](const std::string& one) {
       return is_named(cut_names_, one) || std::ranges::count(others, one, &sql::NamedConstraint::name) > 0;
@@ -149,7 +153,7 @@ class ElementWriter {
   std::string stated_name(const Node& node, const NewColumn* column) {
     const std::string_view given = node["conname"].text();
     if (place_of(schema_, given).name != given) return beside(schema_, table_.name, given);
-    if (!given.empty() || !cuts_names_) return std::string{given};
+    if (!given.empty() || !strictness_.is_of_client()) return std::string{given};
     if (is_kind(node, "PRIMARY")) return cut_name(table_.name + "_pkey");
     if (is_kind(node, "CHECK")) return cut_name(usual_check_name(table_.name, node["raw_expr"]));
     if (!is_kind(node, "FOREIGN")) return {};
@@ -173,7 +177,8 @@ class ElementWriter {
     column.domain = domain_of(text, type).value_or(Domain{}).name;
     column.spelled = type["arrayBounds"] ? "" : text.name_at(text.token_at(type.offset()));
     column.declared = declaration(text, type, collation);
-    if (text.reading().strict) check_new_column(node, column.declared);
+    queries::check_unless_lenient(text.reading().strictness, sql::Leniency::column_clauses,
+                                  [&] { check_new_column(node, column.declared); });
     if (strict_ && (column.spelled == "integer" || column.spelled == "real")) column.declared = column.spelled;
     for (size_t i = 0; i < constraints.size(); ++i) {
       const Node& one = constraints.at(i);
@@ -188,6 +193,7 @@ class ElementWriter {
 
   /// A serial or identity column that is the key becomes an INTEGER, which SQLite numbers. Any other draws from a sequence.
   std::string definition(const NewColumn& column) {
+    const sql::Strictness& strictness = column.text->reading().strictness;
     const Clause* const identity = column.clause("IDENTITY");
     static constexpr std::array serial_types{"smallserial", "serial", "bigserial", "serial2", "serial4", "serial8"};
     const bool serial = std::ranges::count(serial_types, column.declared) > 0;
@@ -198,21 +204,24 @@ class ElementWriter {
     const sql::Identity kind = identity == nullptr ? sql::Identity::none : identity_in(identity->node);
     const bool in_key = column.clause("PRIMARY") != nullptr || is_named(key_, column.name);
     if (in_key && column.clause("GENERATED") != nullptr) {
-      if (column.text->reading().strict || alters())
+      if (alters() || !strictness.allows(sql::Leniency::generated_key))
         unsupported("a generated column in a PRIMARY KEY", "make it UNIQUE and NOT NULL");
       has_generated_key_ = true;
     }
     const bool numbers_rows = in_key && !alters() && key_.size() <= 1 && counts_as_key(drawn);
     const bool as_in_sqlite = column.spelled == "integer" && column.clause("DEFAULT") == nullptr;
-    const bool numbered = serial || identity != nullptr, counts = numbers_rows && (numbered || as_in_sqlite);
+    const bool is_dialect = strict_ || !column.rest.empty();  // such as AUTOINCREMENT
+    const bool numbered = serial || identity != nullptr;
+    const bool counts =
+        numbers_rows && (numbered || (as_in_sqlite && (is_dialect || strictness.allows(sql::Leniency::integer_key))));
     std::string sequence = options.name;
-    if (sequence.empty() && numbered && cuts_names_ && !is_temporary()) sequence = strict_sequence_name(column.name);
+    if (sequence.empty() && numbered && !is_temporary()) sequence = strict_sequence_name(column.name);
     if (sequence.empty()) sequence = serial && !counts ? serial_sequence_name(column.name) : identity_sequence_name(column.name);
     std::string out = plain_name(column.name) + " " + (column.domain.empty() ? "" : sql::domain_clause(column.domain));
     if (counts && numbered && !is_temporary())
       out += sql::key_sequence_clause({.name = sequence == sequence_name(table_.name, column.name) ? "" : sequence,
                                        .cache = cache_of_key(drawn),
-                                       .is_strict = column.text->reading().strict});
+                                       .is_strict = strictness.forbids(sql::Leniency::explicit_key)});
     if (counts) out += "INTEGER" + (type == oid::int8 ? "" : key_mark(type == oid::int2 ? oid::int2 : oid::int4));
     else
       out += serial ? (type == oid::int8   ? "BIGINT"
@@ -249,14 +258,18 @@ class ElementWriter {
              (!sql::Sequence::of(*other).value_or(sql::Sequence{}).owned || !sql::drawn_from(schema_, *other).empty());
     });
   }
+  /// The name that PostgreSQL chooses; empty without ddb.strict.
   std::string strict_sequence_name(const std::string& column) const {
+    const std::string usual = sequence_name(table_.name, column);
+    if (is_long(usual) ? strictness_.allows(sql::Leniency::long_name) : !strictness_.forbids(sql::Leniency::taken_name))
+      return {};
     const auto is_taken = [&](const std::string& name) {
       if (schema_.find_table(name) != nullptr) return true;
       const auto found = sql::find_sequence(schema_, sql::quote_name(name));
       if (!found || !found->of_key()) return found.has_value();
       return place_of(schema_, sql::key_sequence_name(schema_, *found->table)) == place_of(schema_, name);
     };
-    const std::string usual = sequence_name(table_.name, column), cut = cut_generated_name(schema_, table_.name, usual, is_taken);
+    const std::string cut = cut_generated_name(schema_, table_.name, usual, is_taken);
     return cut.empty() ? free_name(usual, is_taken) : cut;
   }
   std::string identity_sequence_name(const std::string& column) const {
@@ -382,7 +395,7 @@ class ElementWriter {
     std::vector<std::string> of_domains;
     for (const sql::Column& column : table->columns) {
       if (has_no_columns(table->columns)) break;
-      out_.columns.push_back(copied_column(*table, column, options, text.reading().strict));
+      out_.columns.push_back(copied_column(*table, column, options, text.reading().strictness));
       DomainRules rules = DomainRules::of(schema_, *table, column);
       rules.not_null = false;  // it is copied anyway
       if ((options & (column.generated == sql::Generated::no ? like_defaults : like_generated)) != 0) rules.default_words.clear();
@@ -399,7 +412,8 @@ class ElementWriter {
     if ((options & like_indexes) != 0) copy_keys(*table);
   }
 
-  std::string copied_column(const sql::Table& table, const sql::Column& column, int64_t options, bool is_strict) {
+  std::string copied_column(const sql::Table& table, const sql::Column& column, int64_t options,
+                            const sql::Strictness& strictness) {
     const sql::Identity identity = sql::identity_of(column);
     const bool counts = column.id == table.rowid_alias,
                defaults = (options & like_defaults) != 0 && identity == sql::Identity::none;
@@ -410,8 +424,8 @@ class ElementWriter {
     add_column(column.name, declared);
     const std::string& domain = descriptor_of(table).column(column.name).domain;
     std::string out = plain_name(column.name) + " " + (domain.empty() ? "" : sql::domain_clause(domain));
-    if (counts && !defaults && (options & like_indexes) != 0)
-      return out + sql::key_sequence_clause({.is_strict = is_strict && drawn}) + "INTEGER" +
+    if (counts && !defaults && (options & like_indexes) != 0 && (drawn || strictness.allows(sql::Leniency::integer_key)))
+      return out + sql::key_sequence_clause({.is_strict = drawn && strictness.forbids(sql::Leniency::explicit_key)}) + "INTEGER" +
              (declared == "bigint" ? "" : key_mark(checked_type(declared))) +
              (drawn ? " DEFAULT " + drawing_default("", identity) : "");
     out += with_order(declared.empty() ? "text" : declared);
@@ -456,7 +470,7 @@ class ElementWriter {
   const sql::Schema& schema_;
   sql::Table& table_;
   const bool strict_;
-  bool cuts_names_ = false;  // under ddb.strict
+  sql::Strictness strictness_;
   std::vector<std::string> cut_names_;
   std::vector<std::string> key_;       // the columns of a PRIMARY KEY of the table
   std::vector<std::string> not_null_;  // the new columns that say so

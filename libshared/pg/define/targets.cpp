@@ -59,8 +59,8 @@ std::string nearly_named(std::string_view space, std::string_view name, const Re
   const std::string stored = DefinitionSource{"", schema, reading.path}.existing(space, name);
   const std::string actual = sql::stored_spelling(schema, stored);
   if (actual.empty() && !sql::find_sequence(schema, sql::quote_name(stored))) return {};
-  const bool is_found = !space.empty() || (!reading.strict && is_stored_name(name, schema)) ||
-                        is_searched(actual.empty() ? stored : actual, reading);
+  const bool is_found = !space.empty() || is_searched(actual.empty() ? stored : actual, reading) ||
+                        (is_stored_name(name, schema) && reading.strictness.allows(sql::Leniency::inexact_name));
   return is_found && !has_other_case(schema, stored) ? "" : qualified_name(schema, actual.empty() ? stored : actual);
 }
 

@@ -56,16 +56,18 @@ std::string Text::new_name(sql::ObjectKind kind, const Node& relation, bool cond
   if (is_temporary(relation)) return temporary_name(name);
   const sql::ObjectIdentity identity = new_identity(kind, relation["schemaname"].text(), name);
   const std::string stored = sql::stored_name_of(schema(), identity.place());
-  if (const auto found = reading_.strict && !conditional ? sql::find_sequence(schema(), sql::quote_name(stored)) : std::nullopt;
-      found && found->of_key() && sql::key_sequence_name(schema(), *found->table) == stored)
+  if (const auto found = !conditional ? sql::find_sequence(schema(), sql::quote_name(stored)) : std::nullopt;
+      found && found->of_key() && sql::key_sequence_name(schema(), *found->table) == stored &&
+      !reading_.strictness.allows(sql::Leniency::taken_name))
     stop(SqlState::duplicate_table, "relation \"" + std::string{name} + "\" already exists");
   // Earlier releases created "shop.item" in shop, and an empty namesake would hide it from its program.
-  if (conditional && !reading_.strict && !relation["schemaname"] && place_of(schema(), name).name != name &&
-      schema().find_table(name) != nullptr && existing("", name) == name)
+  if (conditional && !relation["schemaname"] && place_of(schema(), name).name != name && schema().find_table(name) != nullptr &&
+      existing("", name) == name && reading_.strictness.allows(sql::Leniency::inexact_name))
     return std::string{name};
   const bool exact = sql::unquote(at(token_at(behind_name(relation.offset())) - 1)) == name;
-  const bool may_be_twin = reading_.strict || (exact && !conditional);
-  return may_be_twin ? new_name(identity) : reading_.state(sql::twin_or_same(schema(), stored), identity);
+  const std::string same = sql::twin_or_same(schema(), stored);
+  if ((exact && !conditional) || same == unused_spelling(schema(), stored)) return new_name(identity);
+  return reading_.strictness.allows(sql::Leniency::inexact_name) ? reading_.state(same, identity) : new_name(identity);
 }
 
 std::string Text::named(const Node& names, size_t behind) const {

@@ -12,6 +12,7 @@
 #include "pg/parse/folding.hpp"
 #include "pg/parse/source_text.hpp"
 #include "pg/query/bind/collations.hpp"
+#include "pg/query/tree/lenient_check.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/type_rules.hpp"
 #include "pg/translate/routine.hpp"
@@ -67,10 +68,15 @@ Command create_composite(const Node& node, const Reading& reading) {
   const std::string text = folded(reading.text);
   for (const Node& attribute : node["coldeflist"]) {
     const Node& type = attribute["typeName"];
-    if (const Node& names = attribute["collClause"]["collname"]; names && (reading.strict || !reading.schema.collations.empty()))
-      if (const std::string order = queries::collation_named(reading.schema, reading.path, names);
-          sorts_by_language(order) || (!order.empty() && !queries::text_order(reading.schema, {.type = oid::text}).empty()))
-        unsupported("a collation of an attribute");
+    if (const Node& names = attribute["collClause"]["collname"]) {
+      const auto check = [&] {
+        const std::string order = queries::collation_named(reading.schema, reading.path, names);
+        if (sorts_by_language(order) || (!order.empty() && !queries::text_order(reading.schema, {.type = oid::text}).empty()))
+          unsupported("a collation of an attribute");
+      };
+      if (!reading.schema.collations.empty()) check();
+      else queries::check_unless_lenient(reading.strictness, sql::Leniency::attribute_collation, check);
+    }
     const std::string stored = stored_type(type["names"], reading);
     const size_t end = behind_type(text, type), behind = source_of(reading).behind_name(type.offset());
     // Readers of the stored type know no qualified names.

@@ -9,6 +9,7 @@
 #include "pg/define/names.hpp"
 #include "pg/definer/planned_change.hpp"
 #include "pg/parse/source_text.hpp"
+#include "pg/query/tree/lenient_check.hpp"
 #include "pg/session/error_reports.hpp"
 #include "pg/type/collation.hpp"
 #include "sql/access/grants.hpp"
@@ -89,7 +90,8 @@ void ClusterDefiner::store_locale(const DatabaseCommand& command) {
     const Connected made = of_database(state().surroundings.databases.connect(command.name, sql::UnknownName::borrow));
     const auto* const copied = default_collation(*made.schema());
     if (command.source.empty()) must(must(made.open_session({}))->execute(command.locale->encode(sql::default_collation_name)));
-    else if (copied != nullptr ? copied->order != command.locale->order : state().settings.parsed().strict)
+    else if (copied != nullptr ? copied->order != command.locale->order
+                               : !state().settings.strictness().allows(sql::Leniency::template_locale))
       stop("22023", "the new locale is incompatible with that of the template database", "use template0");
     else if (copied == nullptr)
       notice(Severity::warning, "01000", "the locale is ignored: texts sort by their bytes, as in the template");
@@ -183,7 +185,7 @@ void ClusterDefiner::own_database(const std::string& name, uint64_t role) {
 std::string ClusterDefiner::change_access(const AccessCommand& command, bool alone) {
   const auto access = state().roles();
   const auto heir = [&] { return database_owner_in(*sql::access_of(*schema()), access.get()); };
-  if (command.owner == "pg_database_owner" && state().settings.parsed().strict) {
+  if (command.owner == "pg_database_owner" && state().settings.strictness().forbids(sql::Leniency::unknown_owner)) {
     const std::string sql = given_to(command.sql, *sql::access_of(*schema()), heir());
     return sql.empty() ? command.tag : change_access({.sql = sql, .tag = command.tag}, alone);
   }
@@ -193,7 +195,7 @@ std::string ClusterDefiner::change_access(const AccessCommand& command, bool alo
   }
   // Dumps name the owners that there were elsewhere; where there are none of them it is whoever loads it.
   if (!command.owner.empty() && (!access || access->find(command.owner) == nullptr)) {
-    if (state().settings.parsed().strict && command.owner != state().environment.user)
+    if (command.owner != state().environment.user && !state().settings.strictness().allows(sql::Leniency::unknown_owner))
       stop("42704", is_missing("role", command.owner));
     return command.tag;
   }
@@ -203,9 +205,11 @@ std::string ClusterDefiner::change_access(const AccessCommand& command, bool alo
       drop_owned(owned.roles, owned.cascades);
       return must(session().execute(command.sql)).tag;
     });
-  if (state().settings.parsed().strict)
-    for (const std::string& database : sql::databases_named(must(sql::parse_access(sql::parse_statement(command.sql)))))
-      if (!database.empty()) check_exists(database);
+  if (const auto request = sql::parse_access(sql::parse_statement(command.sql)))
+    for (const std::string& database : sql::databases_named(*request))
+      if (!database.empty())
+        queries::check_unless_lenient(state().settings.strictness(), sql::Leniency::unknown_database,
+                                      [&] { check_exists(database); });
   if (!alone) begin();
   const std::string& user = state().environment.user;
   const bool lacks_role = state().environment.role == sql::everybody && (!access || access->find(user) == nullptr);

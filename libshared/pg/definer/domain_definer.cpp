@@ -100,7 +100,7 @@ void DomainDefiner::step(const std::string& name, ChangeDomain change) {
   const auto all = with_temporaries();
   const auto columns = columns_of_domain(*all, *all->find_type(name));
   for (const auto& [table, rules, is_within] : columns)
-    if (is_within && narrows && state().settings.parsed().strict)
+    if (is_within && narrows && !state().settings.strictness().allows(sql::Leniency::nested_domain))
       stop("0A000", fmt::format(R"(cannot alter type "{}" because column "{}.{}" uses it)", name, table, rules.column));
   PlannedChange{*this, {{depend::Change::Verb::redefine, view.name}}}.run(
       [&] { restate({{view.id, Domain{view.name, changed_domain(*domain, change)}.create_text()}}); });

@@ -248,7 +248,9 @@ void ObjectDefiner::step(const std::string& name, const CommentOnConstraint& cha
   lock(name);
   const auto schema = this->schema();
   const sql::Table* const table = schema->find_table(name);
-  if (table == nullptr || (!state().settings.parsed().strict && !must(session().rights())->owns(table->id))) return;
+  if (table == nullptr ||
+      (!must(session().rights())->owns(table->id) && state().settings.strictness().allows(sql::Leniency::discarded_comment)))
+    return;
   check_owner(*table, "table");
   sql::TokenSpan tokens = sql::key_constraint(*table, change.name);
   if (tokens.empty()) tokens = sql::key_constraint(*table, define::beside(*schema, name, change.name));
@@ -278,7 +280,7 @@ void ObjectDefiner::step(const std::string& object, const SetComment& change) {
   const sql::SchemaObject* const view = schema->find_object(object);
   if (view == nullptr) return;  // a temporary function
   const auto owned = define::caught([&] { check_owner(*view); });
-  if (!owned && owned.error().sqlstate == "42501" && state().settings.get("ddb.strict") != "on")
+  if (!owned && owned.error().sqlstate == "42501" && state().settings.strictness().allows(sql::Leniency::discarded_comment))
     return notice(Severity::warning, "01000", "the comment is discarded: " + owned.error().error.message);
   must(owned);
   restate_exactly({{view->id, sql::with_object_comment(view->sql, change.text)}});

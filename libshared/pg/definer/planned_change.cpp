@@ -18,7 +18,7 @@ PlannedChange::PlannedChange(const Definer& base, const std::vector<depend::Chan
   const auto stored = schema(), all = with_temporaries();
   depend::Dependencies dependencies{*stored, reading_of(*all)};
   const auto planned =
-      define::caught([&] { plan_ = depend::plan_changes(dependencies, changes, state().settings.get("ddb.strict") == "on"); });
+      define::caught([&] { plan_ = depend::plan_changes(dependencies, changes, state().settings.strictness()); });
   renames_view_ = std::ranges::any_of(plan_.changes, [&](const depend::Change& change) {
     return change.verb == depend::Change::Verb::rename && stored->find_object(change.object) != nullptr;
   });

@@ -13,6 +13,7 @@
 #include "pg/definer/collation_definer.hpp"
 #include "pg/definer/planned_change.hpp"
 #include "pg/execute/unpopulated.hpp"
+#include "pg/query/tree/lenient_check.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/access/scopes.hpp"
@@ -60,16 +61,18 @@ std::vector<std::string> children_first(std::vector<std::string> tables, const s
   return out;
 }
 
-/// 42809: it is no view. 42P16, if `strict`: the CREATE VIEW lacks one of its columns, or gives that another type.
-void check_replaceable(const sql::View& view, const std::string& create, bool strict) {
+/// 42809: it is no view. 42P16, under ddb.strict: the CREATE VIEW lacks one of its columns, or gives that another type.
+void check_replaceable(const sql::View& view, const std::string& create, const sql::Strictness& strictness) {
   if (view.kind() != sql::ObjectKind::view) stop("42809", "\"" + view.name + "\" is not a view");
   const sql::ViewText was = sql::ViewText::decode(view.sql), is = sql::ViewText::decode(create);
   const auto name = [](const sql::ViewText& text, size_t i) {
     return i < text.columns.size() ? text.columns[i] : text.results[i].name;
   };
-  for (size_t i = 0; strict && is.is_bound() && i < was.results.size(); ++i)
-    if (i == is.results.size() || name(was, i) != name(is, i) || was.results[i].type != is.results[i].type)
-      stop("42P16", "cannot drop, rename or change the type of view column \"" + name(was, i) + "\"");
+  for (size_t i = 0; is.is_bound() && i < was.results.size(); ++i) {
+    if (i < is.results.size() && name(was, i) == name(is, i) && was.results[i].type == is.results[i].type) continue;
+    if (strictness.allows(sql::Leniency::replaced_result)) return;
+    stop("42P16", "cannot drop, rename or change the type of view column \"" + name(was, i) + "\"");
+  }
 }
 
 /// Whether the parent has a key or a unique index on just these columns.
@@ -102,13 +105,16 @@ std::vector<std::string> drops_of_drawing_defaults(const DropCommand& command, c
   return out;
 }
 
-/// Statements that drop the temporary views and sequences that go with these relations. 2BP01, if `strict`: it does not cascade.
-std::vector<std::string> drops_of_temporaries(const DropCommand& command, const sql::Schema& all, bool strict) {
+/// Statements that drop the temporary views and sequences that go with these relations.
+/// 2BP01, under ddb.strict: it does not cascade.
+std::vector<std::string> drops_of_temporaries(const DropCommand& command, const sql::Schema& all,
+                                              const sql::Strictness& strictness) {
   std::vector<std::string> gone = command.names, out;
   const auto is_gone = [&](const std::string& name) { return is_named(gone, name); };
-  for (size_t known = 0; (command.cascades || strict) && std::exchange(known, gone.size()) < gone.size();) {
+  for (size_t known = 0; std::exchange(known, gone.size()) < gone.size();) {
     for (const auto& [id, view] : all.temporary_views) {
       if (is_gone(view.name) || !sql::may_use_relation(sql::parse_statement(view.sql), is_gone)) continue;
+      if (!command.cascades && strictness.allows(sql::Leniency::dropped_dependency)) continue;
       if (!command.cascades) stop("2BP01", "cannot drop it because view " + view.name + " depends on it", "use DROP ... CASCADE");
       gone.push_back(view.name);
       out.push_back("DROP VIEW temp." + sql::quote_name(view.name));
@@ -138,7 +144,7 @@ std::string RelationDefiner::run_script(const ScriptCommand& command, bool alone
       head.temporary || head.object.empty() ? nullptr : before->find_object(head.object.back());
   const bool own = is_own(alone);
   if (replaced == nullptr) return run_together(command.statements, alone), command.tag;
-  check_replaceable(*replaced, command.statements.back(), state().settings.get("ddb.strict") == "on");
+  check_replaceable(*replaced, command.statements.back(), state().settings.strictness());
   std::vector<std::string> statements = command.statements;
   statements.back() = sql::with_object_comment(statements.back(), descriptor_of(*replaced).comment);
   PlannedChange{*this, {{depend::Change::Verb::redefine, replaced->name}}}.run([&] { replace(*replaced, *before, statements); });
@@ -305,7 +311,8 @@ std::string RelationDefiner::drop(const DropCommand& command, bool alone) {
   const std::string kind = command.kind == "SEQUENCE" ? "TABLE" : command.kind;
   std::vector<std::string> statements;
   if (command.kind == "TABLE") {
-    if (command.cascades || state().settings.get("ddb.strict") == "on") statements = drops_of_drawing_defaults(command, *schema);
+    queries::check_unless_lenient(state().settings.strictness(), sql::Leniency::dropped_dependency,
+                                  [&] { statements = drops_of_drawing_defaults(command, *schema); });
     for (const auto& name : command.names)
       if (find_query(*schema, name) != nullptr)
         stop("42809", "\"" + name + "\" is not a table", "Use DROP MATERIALIZED VIEW to remove a materialized view.");
@@ -334,7 +341,7 @@ std::string RelationDefiner::drop(const DropCommand& command, bool alone) {
     if (!command.is_planned && (kind == "TABLE" ? table != nullptr : kind == "VIEW" && schema->find_object(name) != nullptr))
       changes.push_back(depend::Change::dropping(name, command.cascades));
   }
-  std::ranges::move(drops_of_temporaries(command, *all, state().settings.parsed().strict), std::back_inserter(statements));
+  std::ranges::move(drops_of_temporaries(command, *all, state().settings.strictness()), std::back_inserter(statements));
   PlannedChange{*this, changes}.run(statements, alone);
   if (own) commit();
   return "DROP " + command.kind;
@@ -395,7 +402,6 @@ std::string RelationDefiner::alter_sequence(const SequenceCommand& command, bool
 }
 
 void RelationDefiner::release_key(const sql::Table& table, const std::string& index, bool cascades) {
-  if (!cascades && !state().settings.parsed().strict) return;
   const auto schema = schema_with(table.name);
   const std::vector<IndexView> indexes = indexes_of(table);
   for (const ConstraintView& key : constraints_around(*schema, {table.name})) {
@@ -407,6 +413,7 @@ void RelationDefiner::release_key(const sql::Table& table, const std::string& in
     };
     if (std::ranges::count_if(indexes, serves) != 1 || !sql::same_name(std::ranges::find_if(indexes, serves)->name, index))
       continue;
+    if (!cascades && state().settings.strictness().allows(sql::Leniency::dropped_dependency)) return;
     if (!cascades)
       stop("2BP01",
            fmt::format("cannot drop {} because constraint {} on table {} depends on it", index, key.name, key.table->name),
@@ -519,7 +526,7 @@ std::string RelationDefiner::refresh_materialized(const MaterializedCommand& com
   const std::string insertion = "INSERT INTO " + bound_name(*now, name) + " SELECT * FROM " + bound_name(*now, query_name(name));
   return atomically(alone, [&] {
     note_population(name, command.filled);
-    if (command.filled && state().settings.parsed().strict) must(check_populated(find_query(*now, name)->sql, *now));
+    if (command.filled) must(check_populated(find_query(*now, name)->sql, *now, state().settings.strictness()));
     as_owner(*table, [&] {
       execute_own("DELETE FROM " + sql::quote_name(name));
       if (command.filled) execute_own(must(planner().read_filling(insertion))->sql());

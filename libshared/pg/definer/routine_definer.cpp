@@ -216,7 +216,7 @@ std::string RoutineDefiner::define_routine(const FunctionCommand& command, bool 
     return std::tuple{one.rows, shown_columns({{"", one.returns}}), shown_columns(one.columns)};
   };
   const bool returns_other = before && result(*before) != result(routine);
-  if (returns_other && state().settings.get("ddb.strict") == "on")
+  if (returns_other && !state().settings.strictness().allows(sql::Leniency::replaced_result))
     stop("42P13", "cannot change return type of existing function");
   if (returns_other || (before && before->volatility != routine.volatility))
     changes.push_back({depend::Change::Verb::redefine, stored->name});
@@ -249,10 +249,9 @@ void RoutineDefiner::renew_copies(const Routine& routine) {
              !first_row(fmt::format("SELECT 1 FROM main.{} WHERE {} IS NOT ({})", name, sql::quote_name(one.name), one.value))
                   .empty();
     };
-    bool is_refused = false;
-    if (state().settings.parsed().strict && !renewed.empty())
-      with_all_rows([&] { is_refused = std::ranges::any_of(renewed, changes_values); });
-    if (is_refused)
+    bool is_changed = false;
+    if (!renewed.empty()) with_all_rows([&] { is_changed = std::ranges::any_of(renewed, changes_values); });
+    if (is_changed && !state().settings.strictness().allows(sql::Leniency::recomputed_column))
       define::unsupported("replacing a function so that a generated column of " + table.name + " gets other values",
                           "turn ddb.strict off to compute the column anew");
     changes.replace(renewed, {}, {});
@@ -277,7 +276,8 @@ std::string RoutineDefiner::define_routine(const DropFunctionCommand& command, b
     const sql::SchemaObject& view = *schema->find_routine(found[0]);
     if (command.tag != "DROP ROUTINE" && Routine::of(view)->aggregate.has_value() != (command.tag == "DROP AGGREGATE"))
       stop("42809", found[0] + (command.tag == "DROP AGGREGATE" ? " is not an aggregate" : " is an aggregate function"));
-    if (command.tag != "DROP ROUTINE" && command.tag != "DROP " + Routine::of(view)->kind() && state().settings.parsed().strict)
+    if (command.tag != "DROP ROUTINE" && command.tag != "DROP " + Routine::of(view)->kind() &&
+        !state().settings.strictness().allows(sql::Leniency::dropped_kind))
       stop("42809", found[0] + " is a " + sql::to_lower(Routine::of(view)->kind()));
     changes.push_back(depend::Change::dropping(view.name, command.cascades));
     statements.push_back("DROP VIEW IF EXISTS " + sql::quote_name(found[0]));

@@ -24,8 +24,8 @@ using Verb = Change::Verb;
 
 class ChangePlanner {
  public:
-  ChangePlanner(Dependencies& dependencies, bool strict)
-      : dependencies_{dependencies}, schema_{dependencies.schema()}, strict_{strict} {}
+  ChangePlanner(Dependencies& dependencies, sql::Strictness strictness)
+      : dependencies_{dependencies}, schema_{dependencies.schema()}, strictness_{strictness} {}
 
   ChangePlan plan(const std::vector<Change>& changes) {
     for (const Change& change : changes) add(change);
@@ -92,19 +92,20 @@ class ChangePlanner {
 
   Fate on_drop(const Dependent& one, const Change& change) const {
     const Fate usual = change.cascades ? Fate::drop : Fate::refuse;
+    const auto passes_over = [&] { return !change.cascades && strictness_.allows(sql::Leniency::dropped_dependency); };
     const bool of_routine = schema_.find_routine(change.object) != nullptr;
     const bool of_column = change.kind == Use::column, is_unbound = one.form == Dependent::Form::unbound;
     switch (one.kind) {
       case Part::view:
         return is_unbound && of_column ? Fate::keep : usual;  // SQLite knows, and refuses
       // Releases have let programs drop and create a table under a rule.
-      case Part::rule: return of_routine || (one.is_rule && !of_column && (strict_ || change.cascades)) ? usual : Fate::keep;
+      case Part::rule: return of_routine || (one.is_rule && !of_column && !passes_over()) ? usual : Fate::keep;
       // Releases have let programs drop and create a type or a table under a function.
-      case Part::routine: return strict_ || change.cascades || of_routine ? usual : Fate::dangle;
+      case Part::routine: return of_routine || !passes_over() ? usual : Fate::dangle;
       case Part::check:
       case Part::index: return of_column && sql::same_name(change.object, one.owner) ? Fate::drop : usual;
       case Part::default_value: return is_identity(one) ? Fate::refuse : usual;
-      case Part::column: return is_unbound && !change.cascades && !strict_ ? Fate::keep : usual;
+      case Part::column: return is_unbound && passes_over() ? Fate::keep : usual;
       case Part::attribute:
       case Part::domain:
       case Part::trigger:
@@ -116,15 +117,17 @@ class ChangePlanner {
     return Fate::refuse;
   }
 
+  bool may_retype() const { return strictness_.allows(sql::Leniency::retyped_column); }
+
   Fate on_redefinition(const Dependent& one, const Change& change) const {
     if (has_copy_of_type(one, change)) return Fate::print;
     const bool of_routine = schema_.find_routine(change.object) != nullptr;
     const bool of_column = change.kind == Use::column, is_unbound = one.form == Dependent::Form::unbound;
     switch (one.kind) {
-      case Part::view: return is_unbound ? Fate::keep : !of_column ? Fate::refresh : strict_ ? Fate::refuse : Fate::print;
+      case Part::view: return is_unbound ? Fate::keep : !of_column ? Fate::refresh : may_retype() ? Fate::print : Fate::refuse;
       case Part::policy: return of_column ? Fate::refuse : Fate::keep;
       case Part::trigger:
-      case Part::generated: return of_column && strict_ ? Fate::refuse : Fate::keep;
+      case Part::generated: return of_column && !may_retype() ? Fate::refuse : Fate::keep;
       case Part::default_value:
       case Part::check: return of_routine && one.form == Dependent::Form::source ? Fate::refresh : Fate::keep;
       case Part::index:  // ../define/retranslation.hpp writes a table's own expressions within the same copy of its rows
@@ -192,8 +195,7 @@ class ChangePlanner {
 
   void follow(const Change& change) {
     const bool is_table = schema_.find_table(change.object) != nullptr;
-    const bool in_tables =
-        change.kind != Use::column || !is_table || change.verb == Verb::drop || (strict_ && change.verb == Verb::redefine);
+    const bool in_tables = change.kind != Use::column || !is_table || change.verb == Verb::drop || change.verb == Verb::redefine;
     for (const Dependent* const one : dependencies_.dependents(change.object, in_tables)) {
       const Fate fate = is_gone(*one) ? Fate::keep : fate_of(*one, change);
       if (fate == Fate::refuse) refuse_for(*one, change);
@@ -267,7 +269,7 @@ class ChangePlanner {
 
   Dependencies& dependencies_;
   const sql::Schema& schema_;
-  const bool strict_;
+  const sql::Strictness strictness_;
   ChangePlan plan_;
   std::set<std::tuple<Verb, std::string, std::string>> known_;    // changes, in lower case
   std::set<std::tuple<Part, std::string, std::string>> dropped_;  // by holder and name
@@ -289,8 +291,8 @@ std::string ChangePlan::new_name(const std::string& object) const {
   return object;
 }
 
-ChangePlan plan_changes(Dependencies& dependencies, const std::vector<Change>& changes, bool strict) {
-  return ChangePlanner{dependencies, strict}.plan(changes);
+ChangePlan plan_changes(Dependencies& dependencies, const std::vector<Change>& changes, sql::Strictness strictness) {
+  return ChangePlanner{dependencies, strictness}.plan(changes);
 }
 
 std::string described(const Dependent& one) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "pg/depend/dependencies.hpp"
+#include "sql/parse/leniency.hpp"
 
 namespace ddb::pg::depend {
 
@@ -58,8 +59,9 @@ struct ChangePlan {
   std::string new_name(const std::string& object) const;
 };
 
-/// `strict`: what PostgreSQL refuses is refused even where ddb can do it. Throws a queries::Refusal that names the dependent: 2BP01, 0A000.
-ChangePlan plan_changes(Dependencies& dependencies, const std::vector<Change>& changes, bool strict);
+/// Under ddb.strict, what PostgreSQL refuses is refused even where ddb can do it.
+/// Throws a queries::Refusal that names the dependent: 2BP01, 0A000.
+ChangePlan plan_changes(Dependencies& dependencies, const std::vector<Change>& changes, sql::Strictness strictness);
 
 /// "constraint c on table t"
 std::string described(const Dependent& dependent);

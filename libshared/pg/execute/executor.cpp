@@ -11,7 +11,6 @@
 #include "pg/execute/modifying_ctes.hpp"
 #include "pg/execute/row_calls.hpp"
 #include "pg/execute/statement_traits.hpp"
-#include "pg/execute/unpopulated.hpp"
 #include "pg/parse/parameters.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/session/outdated_statement.hpp"
@@ -184,8 +183,7 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
   const bool locks = statement.locks() && (statement.written.view_locks.empty() || !state_.settings.parsed().read_only);
   if (ready && locks) ready = statement.may_lock(connection_.session());  // it may be a part of another
   if (ready && changes) ready = planner_.check_target(statement);
-  if (ready && state_.settings.parsed().strict && (changes || statement.kind == StatementKind::select))
-    ready = check_populated(statement.sql(), *connection_->present_schema());
+  if (ready && (changes || statement.kind == StatementKind::select)) ready = planner_.check_sources(statement);
   if (ready && !connection_->is_running()) ready = connection_.isolate();
   if (ready && changes && switches_.any()) ready = switches_.mind(statement.head.changed);
   if (!ready) return std::unexpected(ready.error());

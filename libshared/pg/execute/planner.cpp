@@ -9,6 +9,7 @@
 #include "pg/execute/setting_commands.hpp"
 #include "pg/execute/statement_traits.hpp"
 #include "pg/execute/temporary_views.hpp"
+#include "pg/execute/unpopulated.hpp"
 #include "pg/parse/parameters.hpp"
 #include "pg/parse/scan.hpp"
 #include "sql/parse/effects.hpp"
@@ -49,7 +50,6 @@ bool has_same_columns(const Statement& before, const Statement& now) {
 }  // namespace
 
 Reading Planner::reading_of(const sql::Schema& schema, std::string_view text, std::span<const uint32_t> parameter_types) {
-  const bool strict = state_.settings.parsed().strict;
   return {.text = text,
           .schema = schema,
           .zone = state_.settings.zone(),
@@ -57,16 +57,16 @@ Reading Planner::reading_of(const sql::Schema& schema, std::string_view text, st
           .parameters = parameter_types,
           .unix_microseconds = state_.surroundings.unix_microseconds(),
           .escapes = !state_.settings.parsed().standard_strings,
-          .strict = strict,
-          .rights = strict ? rights_in(state_.environment, schema, state_.environment.role) : sql::Rights{},
+          .strictness = state_.settings.strictness(),
+          .rights = rights_in(state_.environment, schema, state_.environment.role),
           .database = state_.environment.database};
 }
 
 SqlResult<std::shared_ptr<Statement>> Planner::read_own(std::string_view text) {
-  if (!state_.settings.parsed().strict) return read(text);
-  const auto schema = schemas_.with_temporaries();
+  if (auto known = look_for(text); !known) return std::unexpected(known.error());
+  const auto schema = schema_for(text);
   Reading reading = reading_of(*schema, text);
-  reading.strict = false;
+  reading.strictness = {};
   return read(std::move(reading));
 }
 
@@ -76,7 +76,7 @@ SqlResult<std::shared_ptr<Statement>> Planner::read_filling(std::string_view tex
   Reading reading = reading_of(*schema, text);
   reading.rights = {};
   auto made = read(std::move(reading));
-  if (made && (*made)->written.minds_locks && state_.settings.parsed().strict)
+  if (made && (*made)->written.minds_locks && !state_.settings.strictness().allows(sql::Leniency::awaited_lock))
     return refuse("0A000", "SKIP LOCKED and NOWAIT are not supported here", "create the table, and fill it by INSERT");
   return made;
 }
@@ -142,7 +142,10 @@ SqlResult<std::shared_ptr<Statement>> Planner::read(Reading reading) {
   };
   sql::StatedIdentities stated;
   reading.identities = &stated;
+  sql::LeniencyUses leniencies;
+  reading.strictness = reading.strictness.collecting(leniencies);
   auto made = read_statement(reading);
+  if (made) (*made)->leniencies = std::move(leniencies);
   if (made && !stated.empty()) (*made)->identities = std::move(stated);
   if (broken) return std::unexpected(*std::move(broken));
   if (!made && transaction_.has_failed() && made.error().sqlstate != "42601") return aborted();
@@ -235,8 +238,10 @@ SqlResult<void> Planner::may_run(const Statement& statement) const {
     return refuse("25006", "cannot execute this statement in a read-only transaction");
   }
   if (!statement.written.effects.locks_rows) return {};
-  const bool is_lenient = statement.written.locked.empty() && !state_.settings.parsed().strict;
-  if (is_lenient && state_.settings.parsed().read_only) return {};  // it reads views without their locks
+  const bool locks_only_views = statement.written.locked.empty();
+  if (locks_only_views && state_.settings.parsed().read_only &&
+      state_.settings.strictness().allows(sql::Leniency::read_only_locks))
+    return {};
   if (state_.settings.parsed().read_only && statement.kind != StatementKind::explain)
     return refuse("25006", "cannot lock rows in a read-only transaction");
   if (auto opened = connection_.open(); !opened) return opened;
@@ -251,6 +256,7 @@ SqlResult<std::shared_ptr<Statement>> Planner::planned(std::string_view text, st
   statement.origin = {.schema = present, .path = {}, .types = types, .role = state_.environment.role};
   if (!statement.is_sql() || schemas_.search_path(*present)) statement.origin.path = state_.settings.get("search_path");
   statement.origin.styles = state_.settings.zone().styles();
+  statement.origin.strictness = state_.settings.strictness();
   statement.parameter_types = std::move(types);
   if (auto runs = may_run(statement); !runs) return std::unexpected(runs.error());
   if (auto described = describe(statement); !described) return std::unexpected(described.error());
@@ -268,6 +274,7 @@ SqlResult<std::shared_ptr<Statement>> Planner::statement_to_run(const std::strin
     return kept;
   if (auto known = look_for(kept->text); !known) return std::unexpected(known.error());
   if (origin.schema.lock() == schemas_.with_temporaries() && origin.styles == state_.settings.zone().styles() &&
+      origin.strictness == state_.settings.strictness() &&
       (!origin.path || (origin.role == state_.environment.role && origin.path == state_.settings.get("search_path"))))
     return kept;
   auto again = planned(kept->text, origin.types);
@@ -313,6 +320,13 @@ SqlResult<void> Planner::check_target(const Statement& change) const {
   const std::string& table = change.head.changed;
   if (find_query(*known_views_, table) == nullptr) return {};
   return refuse("42809", "cannot change materialized view \"" + table + "\"", "REFRESH MATERIALIZED VIEW does");
+}
+
+SqlResult<void> Planner::check_sources(const Statement& statement) {
+  const sql::Strictness strictness = state_.settings.strictness();
+  // The role may read one that is hidden from it, through a view.
+  if (!materialized_ && !strictness.forbids(sql::Leniency::unpopulated_view)) return {};
+  return check_populated(statement.sql(), *connection_->present_schema(), strictness);
 }
 
 SqlResult<std::optional<CheckedChange>> Planner::with_checks(const std::string& sql, bool may_upsert,

@@ -57,6 +57,8 @@ class Planner {
   SqlResult<void> add_functions(std::span<const std::string> names);
   /// As of the last add_functions_for(). 42809: the statement changes a materialized view.
   SqlResult<void> check_target(const Statement& change) const;
+  /// Likewise. 55000, under ddb.strict: the statement reads a materialized view that has not been populated.
+  SqlResult<void> check_sources(const Statement& statement);
   /// A change with the checks of define/checked_change.hpp; nullopt: it needs none.
   SqlResult<std::optional<CheckedChange>> with_checks(const std::string& sql, bool may_upsert, const sql::ViewPaths* paths);
 

@@ -38,9 +38,9 @@ class UnpopulatedViews {
 
 }  // namespace
 
-SqlResult<void> check_populated(std::string_view sql, const sql::Schema& schema) {
+SqlResult<void> check_populated(std::string_view sql, const sql::Schema& schema, const sql::Strictness& strictness) {
   const std::string name = schema.derived<UnpopulatedViews>()->read_by(sql);
-  if (name.empty()) return {};
+  if (name.empty() || strictness.allows(sql::Leniency::unpopulated_view)) return {};
   return refuse("55000", "materialized view \"" + name + "\" has not been populated", "run REFRESH MATERIALIZED VIEW");
 }
 

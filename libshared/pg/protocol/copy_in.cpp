@@ -9,6 +9,7 @@
 #include "base/assert.hpp"
 #include "base/cause.hpp"
 #include "pg/define/create_view.hpp"
+#include "pg/execute/leniency_uses.hpp"
 #include "pg/protocol/binary_records.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/numbers.hpp"
@@ -90,6 +91,7 @@ SqlResult<void> CopyIn::begin(const Statement& statement, const CopyCommand& com
   if (!columns) return std::unexpected(columns.error());
   if (auto readied = transaction_.ready_session(); !readied) return readied;
   monitor_.begin_statement(statement);
+  if (auto used = use_leniencies(statement, {}, state_.settings, output_); !used) return used;
   if (auto begun = transaction_.begin_implicit(); !begun) return begun;
   copy_ = std::make_unique<Progress>(command);
   copy_->commits = last && transaction_.is_implicit();
@@ -105,9 +107,13 @@ SqlResult<void> CopyIn::begin(const Statement& statement, const CopyCommand& com
   }
   copy_->filter = *filter;
   if (auto named = copy_->reader.expect(copy_->columns); !named) return copy_.reset(), named;
-  const bool is_strict = state_.settings.get("ddb.strict") == "on";
-  for (const sql::Column* column : *columns)
-    copy_->filled.push_back(column->id == table->rowid_alias ? is_strict : column->not_null && column->default_sql.empty());
+  const auto is_before = [](const sql::Trigger* one) { return sql::parse_trigger(sql::parse_statement(one->sql)).is_before; };
+  const bool may_be_filled = std::ranges::any_of(schema->triggers_of(table->name), is_before);
+  for (const sql::Column* column : *columns) {
+    const bool is_key = column->id == table->rowid_alias;
+    if (is_key && !may_be_filled) copy_->serial_key = copy_->filled.size();
+    copy_->filled.push_back(!is_key && !may_be_filled && column->not_null && column->default_sql.empty());
+  }
   copy_->has_triggers = std::ranges::any_of(schema->triggers, [](const auto& entry) { return trigger_command(entry.second).has_value(); });
   copy_->batch_rows = std::clamp<size_t>(batch_values / std::max<size_t>(columns->size(), 1), 1, batch_rows_max);
   put_copy_response(output_.bytes(), 'G', columns->size(), command.binary ? Format::binary : Format::text);
@@ -153,6 +159,7 @@ SqlResult<void> CopyIn::copy_rows() {
     error.error.message = fmt::format("COPY {}, line {}: {}", copy.command.table, copy.reader.line(), error.error.message);
     return std::unexpected(std::move(error));
   };
+  const sql::Strictness strictness = state_.settings.strictness();
   for (;;) {
     auto row = copy.reader.next();
     if (!row) return at_line(row.error());
@@ -165,15 +172,20 @@ SqlResult<void> CopyIn::copy_rows() {
     if (!passes) return at_line(passes.error());
     for (size_t i = 0; i < width; ++i) {
       sql::Parameter& parameter = copy.values.emplace_back();
-      if (!fields[i] && copy.filled[i] && *passes)  // as SQLite says it, from which the client's words are made
+      const bool is_null = !fields[i] && *passes;
+      // The message is SQLite's, from which the client's words are made.
+      if (is_null && (copy.filled[i] || (i == copy.serial_key && !strictness.allows(sql::Leniency::null_key))))
         return at_line(refuse("23502", "NOT NULL constraint failed: " + copy.command.table + "." + copy.columns[i]).error());
       if (!fields[i]) continue;
       const Format format = copy.command.binary ? Format::binary : Format::text;
       auto value = copy.declared[i].exact ? take_digits(*fields[i], format)
                    : copy.command.binary && has_records(copy.types[i]) ? take_records(*fields[i], copy.types[i], *copy.schema)
                    : copy.types[i] == oid::interval ? take_fitted(*fields[i], copy.declared[i], format, state_.settings.zone()) : take_value(*fields[i], copy.types[i], format, state_.settings.zone());
-      if (value && copy.types[i] == oid::name && state_.settings.parsed().strict) value = name_of_text(*fields[i]);
-      if (value && is_real(copy.types[i]) && state_.settings.parsed().strict) value = stored_real(*std::move(value));
+      if (value && copy.types[i] == oid::name && name_of_text(*fields[i]) != *fields[i] &&
+          !strictness.allows(sql::Leniency::long_name))
+        value = name_of_text(*fields[i]);
+      if (value && is_real(copy.types[i]) && !stored_real(*value) && !strictness.allows(sql::Leniency::negative_zero))
+        value = stored_real(*std::move(value));
       if (value && !copy.command.binary && has_records(copy.types[i]))
         value = with_stored_times(std::get<std::string>(*value), copy.types[i], *copy.schema, state_.settings.zone());
       if (value) value = fitted(*std::move(value), copy.declared[i]);

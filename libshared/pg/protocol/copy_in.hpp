@@ -56,6 +56,7 @@ class CopyIn : private CopyInUses {
     std::shared_ptr<const sql::Schema> schema;
     std::vector<sql::Conversion> checks;  // of labels, records and arrays, which borrow `schema`; empty for other columns
     std::vector<bool> filled;             // they take no NULL: known before a batch of rows is complete
+    size_t serial_key = SIZE_MAX;         // the place of the one for whose NULL SQLite would draw a number
     size_t batch_rows = 1;                // of one INSERT
     std::string insert = {};              // its text; only the last batch needs another
     std::vector<sql::Parameter> values;   // of rows that wait to be inserted

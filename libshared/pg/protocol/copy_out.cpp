@@ -6,8 +6,8 @@
 
 #include "pg/define/names.hpp"
 #include "pg/define/refusals.hpp"
+#include "pg/execute/leniency_uses.hpp"
 #include "pg/execute/statement_traits.hpp"
-#include "pg/execute/unpopulated.hpp"
 #include "pg/protocol/copy.hpp"
 #include "pg/protocol/rows.hpp"
 #include "pg/session/shown_value.hpp"
@@ -91,10 +91,14 @@ Tag copy_out(const CopyCommand& command, const Settings& settings, Planner& plan
   std::vector<std::string> columns;
   for (const NamedKind& column : query->written.columns) columns.push_back(column.name);
   if (!columns.empty()) define::must(check_forced(command, columns));
-  if (settings.parsed().strict) define::must(check_populated(query->sql(), *session.present_schema()));
   if (writes(*query)) define::must(performer.ready_to_run(*query));
-  if (query->locks() || writes(*query)) define::must(define::unplaced(performer.perform(*query, {}, rows, alone)));
-  else define::must(define::unplaced(session.execute(query->sql(), {}, rows)));
+  if (query->locks() || writes(*query)) {
+    define::must(define::unplaced(performer.perform(*query, {}, rows, alone)));
+  } else {
+    define::must(planner.check_sources(*query));
+    define::must(use_leniencies(*query, {}, settings, output));
+    define::must(define::unplaced(session.execute(query->sql(), {}, rows)));
+  }
   if (command.binary) put_copy_data(output.bytes(), "\xff\xff");
   put_plain(output.bytes(), 'c');
   return fmt::format("COPY {}", rows.sent());

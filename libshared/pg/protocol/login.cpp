@@ -29,9 +29,12 @@ bool can_work_in(const sql::Access& grants, const sql::Rights& rights) {
           std::ranges::any_of(grants.grants, is_own));
 }
 
-/// Clients count on postgres and template1 being there.
+/// Clients count on these being there.
+bool is_usual_database(const std::string& name) { return name == "postgres" || name == "template1"; }
+
 sql::UnknownName if_unknown(const std::string& database, const SessionState& state) {
-  if (state.settings.parsed().strict && database != "postgres" && database != "template1") return sql::UnknownName::refuse;
+  if (!is_usual_database(database) && state.settings.strictness().forbids(sql::Leniency::unknown_database))
+    return sql::UnknownName::refuse;
   const auto main = state.roles();
   const sql::Role* const role = main ? main->find(state.login_role) : nullptr;
   const bool may_work = role == nullptr || (!role->inherits && !role->member_of.empty()) ||  // after SET ROLE
@@ -195,6 +198,7 @@ SqlResult<bool> Login::connect_to(const std::string& name) {
   if (!state_.surroundings.databases.connect) return false;
   auto connected = state_.surroundings.databases.connect(name, if_unknown(name, state_));
   if (!connected) return std::unexpected(database_error(std::move(connected.error())));
+  if (connected->is_new && !is_usual_database(name)) state_.settings.strictness().note(sql::Leniency::unknown_database);
   if (connected->open_session) {
     state_.surroundings.open_session = std::move(connected->open_session);
     state_.surroundings.schema = std::move(connected->schema);

@@ -5,6 +5,7 @@
 #include "base/assert.hpp"
 #include "codec/row.hpp"
 #include "pg/define/refusals.hpp"
+#include "pg/execute/leniency_uses.hpp"
 #include "pg/execute/statement_traits.hpp"
 #include "pg/query/bind/cursor_rows.hpp"
 
@@ -94,6 +95,7 @@ Tag Portals::declare(const Statement& declaration, const DeclareCommand& command
   if (!transaction_.in_block() && !command.hold) return refuse("25P01", "DECLARE CURSOR can only be used in transaction blocks");
   if (portals_.contains(command.cursor)) return refuse("42P03", "cursor \"" + command.cursor + "\" already exists");
   const auto query = must(planner_.inner_query(command.query, declaration.text.size() - command.query.size()));
+  must(use_leniencies(*query, parameters, state_.settings, output_));
   const bool locks = query->locks() && transaction_.is_open();
   const auto described = [&](const Statement& read) {
     auto out = locks ? Statement::of(read.text, read.written) : Statement::of_sql(read.sql(), read.written.columns);

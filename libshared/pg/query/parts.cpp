@@ -16,8 +16,9 @@ namespace {
 
 StatementRewriter rewriter_after(const Binder& binder, size_t size) {
   const Context& context = binder.context;
-  return StatementRewriter{
-      {context.schema, context.zone, context.view, context.stored, binder.in_definition, context.strict}, binder.aliases, size};
+  return StatementRewriter{{context.schema, context.zone, context.view, context.stored, binder.in_definition, context.strictness},
+                           binder.aliases,
+                           size};
 }
 
 Scope scope_of_rows(Binder& binder, std::vector<Source> rows) {

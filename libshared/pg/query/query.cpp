@@ -86,7 +86,7 @@ void print_into(Written& out, const Select& statement, const Slots& slots, bool 
 void add_view_locks(Written& out, const ViewLocks& locks, const Context& context) {
   out.view_locks = locks;
   for (const auto& [view, lock] : locks) {
-    if (lock.never_waits && context.strict && !context.view)
+    if (lock.never_waits && !context.view && !context.strictness.allows(sql::Leniency::awaited_lock))
       unsupported("reading a view with SKIP LOCKED or NOWAIT", std::string_view::npos, "put its query into the statement");
     out.lock_mode = std::max(out.lock_mode, lock.mode), out.locks_what_it_reads = true;
   }
@@ -123,7 +123,7 @@ Written translated(const Node& node, size_t size, const Context& context) {
     tree = with_marked_calls(tree, [&](const Callee& callee) { return body_effects(context, callee).defines; });
   if (!out.is_call && survey.calls) tree = with_values_ahead(std::move(tree));
   StatementRewriter rewriter{
-      {context.schema, context.zone, context.view, context.stored, false, context.strict}, std::move(binder.aliases), size};
+      {context.schema, context.zone, context.view, context.stored, false, context.strictness}, std::move(binder.aliases), size};
   tree = out.is_call ? rewriter.query(tree) : rewriter.statement(tree, rows_max);
   if (const auto tables = tables_to_copy(survey, context.schema); !tables.empty()) tree = with_copies_of(tree, tables);
   if (rewriter.has_changing_parts) out.modifying_ctes = order_of_parts(tree, context.schema);

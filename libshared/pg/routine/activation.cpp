@@ -132,7 +132,9 @@ bool Activation::fire(const Cache::Trigger& trigger, const sql::Firing& firing) 
   }
   for (size_t i = 0; i < firing.new_row.size() && trigger.command.timing == "BEFORE"; ++i) {
     if (!is_real((*trigger.row.fields)[i].kind.type)) continue;
-    if (const auto stored = stored_real(firing.new_row[i]); !stored && values().reading({}).strict) stop(stored.error());
+    if (const auto stored = stored_real(firing.new_row[i]);
+        !stored && !values().reading({}).strictness.allows(sql::Leniency::negative_zero))
+      stop(stored.error());
   }
   return true;
 }

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "pg/execute/leniency_uses.hpp"
 #include "pg/execute/statement_traits.hpp"
 #include "sql/execute/restore.hpp"
 
@@ -55,7 +56,10 @@ Tag ClientHost::perform(Statement& statement, std::span<const sql::Parameter> pa
   if (auto may = performer_.ready_to_run(statement); !may) return std::unexpected(may.error());
   const bool reads_or_changes = statement.is_sql() && (statement.kind == sql::StatementKind::select || changes_rows(statement));
   const bool is_plain = reads_or_changes && !statement.locks() && !statement.has_modifying_ctes();
-  if (is_plain) return executor_.run_sql(statement, parameters, rows, true);
+  if (is_plain) {
+    const auto used = use_leniencies(statement, parameters, state_.settings, notices_);
+    return used ? executor_.run_sql(statement, parameters, rows, true) : std::unexpected(used.error());
+  }
   if (auto begun = transaction_.begin_implicit(); !begun) return std::unexpected(begun.error());
   if (!reads_or_changes) connection_->note_effect();  // K13: the session cannot do it again
   return performer_.perform(statement, parameters, rows, false);

@@ -149,7 +149,8 @@ std::shared_ptr<const Compiled> Compiled::of(std::string_view text, const Scope&
   const std::string said = (options.is_expression ? "SELECT " : "") + std::string{text.substr(query)};
   const bool is_definer = options.routine != nullptr && options.routine->definer;
   const auto is_path = [](const auto& setting) { return setting.first == "search_path"; };
-  const bool keeps_to_path = values.reading({}).strict || (is_definer && std::ranges::any_of(options.routine->settings, is_path));
+  const bool keeps_to_path = values.reading({}).strictness.forbids(sql::Leniency::function_schema) ||
+                             (is_definer && std::ranges::any_of(options.routine->settings, is_path));
   Reading reading = values.reading(keeps_to_path ? "" : options.space);
   reading.exact_names = is_definer;
   reading.text = said, reading.variables = &binder;
@@ -162,6 +163,13 @@ std::shared_ptr<const Compiled> Compiled::of(std::string_view text, const Scope&
     statement = host.read(reading);
   }
   out->statement = must(std::move(statement));
+  if (auto path = values.reading({}).path; path != reading.path) {
+    Compiled unused;
+    Binder variables{scope, unused};
+    variables.conflicts = options.conflicts;
+    reading.text = said, reading.variables = &variables, reading.parameters = {}, reading.path = std::move(path);
+    if (!host.read(reading)) out->statement->leniencies.add(sql::Leniency::function_schema);
+  }
   if (options.is_expression && !out->statement->written.effects.calls_routine)
     out->may_use_rows = !sql::sources_of(sql::parse_statement(out->statement->sql())).empty();
   out->outputs = std::move(binder.outputs);

@@ -5,6 +5,7 @@
 
 #include "pg/query/rewrite/forms.hpp"
 #include "pg/query/tree/build.hpp"
+#include "pg/translate/domain.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/domains.hpp"
@@ -93,7 +94,7 @@ Kind Values::with_fields(Kind kind) {
     if (const sql::Table* const table = schema_->find_table(made_type(*schema_, kind.type)->name))
       for (auto& [name, field] : all)
         field.domain = descriptor_of(*table).column(name).domain,
-        field.admits_null = !field.domain.empty() && !reading({}).strict;
+        field.admits_null = !field.domain.empty() && !reading({}).strictness.forbids(sql::Leniency::null_in_domain);
     known = as_unpacked(std::move(all));
   }
   kind.fields = known;
@@ -152,9 +153,17 @@ Datum Values::converted(Datum datum, const Kind& type) {
   return out;
 }
 
+void Values::note_admitted_null(const std::string& domain) {
+  const auto [known, is_new] = of_nulls_.try_emplace(domain);
+  if (const auto found = is_new ? Domain::find(*schema_, domain) : std::nullopt)
+    if (std::ranges::count(found->clauses(), "CONSTR_NOTNULL", &Domain::Clause::kind) > 0) known->second = reading({}).strictness;
+  known->second.note(sql::Leniency::null_in_domain);
+}
+
 Value Values::converted(Value value, const Kind& from, const Kind& type) {
+  if (codec::is_null(value) && type.admits_null) return note_admitted_null(type.domain), value;
   // An outer join makes NULLs of any domain.
-  if (codec::is_null(value) && (type.admits_null || (from.domain == type.domain && !from.admits_null))) return value;
+  if (codec::is_null(value) && from.domain == type.domain && !from.admits_null) return value;
   if (type.domain.empty()) {
     if (codec::is_null(value) || (from.type == type.type && from.modifier == type.modifier && from.exact == type.exact))
       return value;

@@ -78,10 +78,14 @@ class Values {
   Value computed(Purpose purpose, const Kind& from, const Kind& to, Value value,
                  const std::function<queries::Value(queries::Value)>& make);
 
+  /// Counts the leniency if the domain says NOT NULL.
+  void note_admitted_null(const std::string& domain);
+
   Host& host_;
   const std::shared_ptr<const sql::Schema> schema_;
   std::map<std::pair<std::string, std::string>, Kind> declared_;
   std::map<uint32_t, Columns> fields_;
+  std::map<std::string, sql::Strictness> of_nulls_;  // by domain: the client's, or one that counts nothing if it takes NULL
   std::map<Conversion, std::shared_ptr<Statement>> conversions_;  // nullptr: the value stays
 };
 

@@ -43,7 +43,7 @@ SqlResult<void> SqlConnection::open() {
   options.assign_cascaded = queries::assigned_column;
   options.routines = routines_;
   options.in_read_only_transaction = [this] { return state_.settings.parsed().read_only; };
-  options.is_strict = [this] { return state_.settings.parsed().strict; };
+  options.is_strict = [this] { return state_.settings.strictness().is_on(); };
   options.identities = &state_.identities;
   options.tells_decimals = true;
   options.converts_values = true;
@@ -97,7 +97,7 @@ SqlResult<void> SqlConnection::become(const std::string& session_user, const std
   const std::string wanted = sql::equal_nocase(role, "none") ? session_user : role;
   if (session_user != authenticated_) {
     const sql::Role* const own = access->find(state_.login_role);
-    if (own != nullptr && !own->superuser && state_.settings.parsed().strict)
+    if (own != nullptr && !own->superuser && !state_.settings.strictness().allows(sql::Leniency::session_authorization))
       return refuse("42501", "permission denied to set session authorization");
     const auto user = sql::bind_role({session_user}, *access, state_.login_role);
     if (const auto may = user ? sql::bind_role({wanted}, *access, *user) : user; !may)

@@ -69,11 +69,14 @@ sql::SqlResult<sql::StatementResult> Transaction::commit_session() {
 
 void Transaction::before_setting(std::string_view name) {
   if (is_open() || early_settings_) return;
-  if (state_.settings.parsed().strict || sql::equal_nocase(name, "role") || name == "session_authorization")
+  if (state_.settings.strictness().forbids(sql::Leniency::kept_setting) || sql::equal_nocase(name, "role") ||
+      name == "session_authorization")
     early_settings_ = state_.settings.mark();
+  else keeps_setting_ = true;
 }
 
 void Transaction::end_early_settings(bool committed) {
+  if (std::exchange(keeps_setting_, false) && !committed) state_.settings.strictness().note(sql::Leniency::kept_setting);
   if (!early_settings_) return;
   if (!committed) state_.settings.undo_to(early_settings_);
   early_settings_.reset();
@@ -171,7 +174,7 @@ Tag Transaction::begin(const BeginCommand& command) {
 Tag Transaction::end(const EndCommand& command) {
   const bool commit = command.commit && !has_failed();
   if (!in_block()) {
-    if (command.chain && state_.settings.parsed().strict)
+    if (command.chain && !state_.settings.strictness().allows(sql::Leniency::chain_outside_block))
       return refuse("25P01", std::string{commit ? "COMMIT" : "ROLLBACK"} + " AND CHAIN can only be used in transaction blocks");
     notices_.notice(Severity::warning, "25P01", "there is no transaction in progress");
     if (!is_implicit()) return end_early_settings(commit), commit ? "COMMIT" : "ROLLBACK";

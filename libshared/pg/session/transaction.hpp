@@ -99,6 +99,7 @@ class Transaction {
   uint64_t partial_commits_ = 0;
   std::optional<uint64_t> ran_version_;  // of the settings, as of the first query or change
   Settings::Mark early_settings_;        // as before_setting() has found them; nullptr: there is nothing to undo
+  bool keeps_setting_ = false;           // before_setting() has let one pass that a failure will not undo
   std::function<void()> on_end_ = [] {};
 };
 

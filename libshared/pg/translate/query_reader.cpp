@@ -110,7 +110,7 @@ class QueryReader {
             .parameters = reading.parameters,
             .view = view,
             .awaits_tables = reading.awaits_tables,
-            .strict = reading.strict,
+            .strictness = reading.strictness,
             .keeps_tree = keeps_trees_,
             .stored = stored,
             .path = reading.path ? *reading.path : std::span<const std::string>{},
@@ -185,9 +185,15 @@ class QueryReader {
                           error.error.cause == Cause::subquery_too_wide ||  // (SELECT a, b) = (1, 2)
                           (error.sqlstate == "42P01" && !in_order) || is_no_type_to_sqlite(s, error);
     if ((parsed ? !of_names : error.error.cause != Cause::syntax) || names_other_schema(s, reading) ||
-        ((reading.variables != nullptr || (reading.strict && !past) || s.head.kind == sql::StatementKind::other) && parsed))
+        ((reading.variables != nullptr || s.head.kind == sql::StatementKind::other) && parsed))
       return std::unexpected(std::move(error));
-    return as_it_is(reading, std::move(error), parsed, past.has_value());
+    if (!parsed || past) return as_it_is(reading, std::move(error), parsed, past.has_value());
+    if (reading.strictness.forbids(sql::Leniency::sqlite_meaning)) return std::unexpected(std::move(error));
+    auto written = as_it_is(reading, error, true, false);
+    if (!written) return written;
+    reading.strictness.note(sql::Leniency::sqlite_meaning);
+    reading.strictness.add_notice("this statement runs as in SQLite, because PostgreSQL refuses it: " + error.error.message);
+    return written;
   }
 
   /// SQLite would take a table of public for it, or one whose name has another case.

@@ -42,9 +42,9 @@ struct Reading {
   const BoundCallees* callees = nullptr;      // of a stored text; nullptr: any
   bool awaits_tables = false;                 // as queries::Context has it
   queries::Variables* variables = nullptr;    // the same
-  bool strict = false;                        // ddb.strict: PostgreSQL's errors take the place of ddb's leniency
-  bool exact_names = false;                   // they do so for the names of objects, even without `strict`
-  sql::Rights rights = {};                    // of the role, if `strict`
+  sql::Strictness strictness = {};            // ddb.strict
+  bool exact_names = false;                   // the names of objects have to be exact, even without ddb.strict
+  sql::Rights rights = {};                    // of the role, for the privileges on schemas
   std::string_view database = {};             // its name; empty: unknown
   bool spells_casts = false;                  // binding writes the implicit casts of arguments into calls of users' functions
   /// Receives Statement::identities; nullptr: nobody wants them.

@@ -368,7 +368,8 @@ std::string TriggerCommand::text_in_place_of(const sql::Trigger& trigger) const 
 std::string shown_columns(const std::vector<Routine::Column>& columns) {
   std::string out;
   for (const auto& [name, type, fallback] : columns) {
-    const uint32_t known = type_of_cast(type.substr(0, type.find('[')));
+    const size_t begin = type.starts_with("pg_catalog.") ? type.find('.') + 1 : 0;
+    const uint32_t known = type_of_cast(type.substr(begin, type.find('[') - begin));
     out += (out.empty() ? "" : ", ") + (name.empty() ? "" : shown_identifier(name) + " ") +
            (known == oid::unknown ? type : std::string{type_of(known).words} + (type.contains('[') ? "[]" : ""));
   }

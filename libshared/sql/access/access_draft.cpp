@@ -11,6 +11,7 @@
 #include "sql/access/scopes.hpp"
 #include "sql/catalog/draft.hpp"
 #include "sql/catalog/stored_access.hpp"
+#include "sql/parse/leniency.hpp"
 
 namespace ddb::sql {
 
@@ -162,6 +163,11 @@ bool AccessDraft::drops_roles() const {
 Result<void> AccessDraft::check_dropped_roles() {
   for (const access_edit::ReplaceRole& role : former_names()) {
     if (role.after) continue;
+    if (const Strictness strictness = Strictness::of(is_strict_);
+        strictness.is_of_client() && !strictness.forbids(Leniency::dropped_role)) {
+      const auto passed = stored_dependents_of(*role.before, main_->meta(), {{home_.number()}, true, false});
+      if (passed && !passed->empty()) strictness.note(Leniency::dropped_role);
+    }
     const auto found = dependents_elsewhere(*role.before, true);
     if (!found) return std::unexpected(found.error());
     if (!found->empty()) return check_unused(*role.before, found->front());

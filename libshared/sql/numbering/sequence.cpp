@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "sql/parse/leniency.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/syntax_tree.hpp"
@@ -111,7 +112,7 @@ int64_t last_drawn_rowid(const Table& table) {
 
 Result<bool> may_outgrow_type(RowIds& ids, const Table& table, const std::function<bool()>& is_strict) {
   if (!has_key_sequence(table) || key_sequence_of(table).bytes != 0 || bytes_of_key(table) == 8) return false;
-  if (!is_strict || !is_strict()) return true;
+  if (Strictness::of(is_strict).allows(Leniency::outgrown_key)) return true;
   const auto last = ids.last(table.id);
   if (!last) return std::unexpected(last.error());
   return last->value_or(0) > last_drawn_rowid(table);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/numbering/taken_keys.hpp"
 #include "sql/session/outdated_statement.hpp"
 
 namespace ddb::sql {
@@ -57,8 +58,9 @@ Executed StatementRunner::run_alone(const Request& request, Delivery& delivery, 
     if (outcome) return delivery.finish(std::move(outcome));
     const Error& why = outcome.error().error;
     if (why.code == Code::conflict) executor_.note_conflict();
-    const bool rowid_is_taken =
-        why.code == Code::exists && work_.stages().drawn(why.detail);  // by a row that has brought its own
+    const bool rowid_is_taken =  // by a row that has brought its own
+        why.code == Code::exists && work_.stages().drawn(why.detail) &&
+        passes_over_taken_key(work_.schema()->find_table(why.about().table), Strictness::of(settings_.options.is_strict));
     const bool retries = ((is_retryable(why) && !*at && !is_outdated(outcome.error())) || rowid_is_taken) &&
                          !delivery.has_started() && budget.allows_retry() && scope.undo();
     // Scans lock in the order of the keys. With a lock from the middle, two of them would deadlock. Gates come before rows.

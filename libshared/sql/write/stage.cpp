@@ -106,7 +106,7 @@ struct Stages::Hooks {
         if (auto looked = stages.look_up({{&stage, claim}}); !looked) return std::unexpected(looked.error());
       }
       if (claim.index != nullptr ? stages.absent_.contains(claim.key) : !stages.paged_.contains(claim.key)) return drawn;
-      stages.rowids_.pass_over(table, *drawn, skip);  // it may be the first of many
+      if (!stages.rowids_.pass_over(table, *drawn, skip)) return drawn;  // it may be the first of many
     }
   }
 

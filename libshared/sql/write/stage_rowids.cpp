@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sql/numbering/taken_keys.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
@@ -50,10 +51,12 @@ Result<std::vector<int64_t>> StageRowids::reserve(const Table& table, size_t cou
   return rowids;
 }
 
-void StageRowids::pass_over(const Table& table, int64_t taken, int64_t skip) {
+bool StageRowids::pass_over(const Table& table, int64_t taken, int64_t skip) {
+  if (!passes_over_taken_key(&table, Strictness::of(numbers_.is_strict))) return false;
   OfTable& own = of(table);
   own.sole.reset();
   if (taken < INT64_MAX / 2) own.brought = taken + skip;
+  return true;
 }
 
 bool StageRowids::has_drawn(const Table& table, int64_t rowid) {
@@ -116,7 +119,7 @@ Result<int64_t> StageRowids::draw(const Table& table) {
 }
 
 void StageRowids::note_brought(OfTable& own, int64_t rowid) const {
-  if (own.is_strict && numbers_.is_strict && numbers_.is_strict()) return;
+  if (own.is_strict && !own.brought && !Strictness::of(numbers_.is_strict).allows(Leniency::explicit_key)) return;
   own.brought = std::max(own.brought.value_or(rowid), rowid);
 }
 

@@ -43,7 +43,8 @@ class StageRowids {
   /// Those that the next calls of draw() will give: so many at least.
   Result<std::vector<int64_t>> reserve(const Table& table, size_t count);
   /// A stored row has the one just drawn. The next one is more than `skip` above it.
-  void pass_over(const Table& table, int64_t taken, int64_t skip);
+  /// False: the row has to keep that one, and fail.
+  bool pass_over(const Table& table, int64_t taken, int64_t skip);
   /// A row was written. No `before`: it is new.
   void note_row(const Table& table, const RowView* before, const RowView& after);
 

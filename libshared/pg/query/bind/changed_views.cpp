@@ -162,7 +162,7 @@ void apply_views(Binder& binder, const ChangedViews& views, const Source& rows, 
   // A mark needs a token behind it.
   if (!inserts) statement.where = condition_through(views, statement.where).value_or(truth_constant(true));
   if (change.verb != Change::Verb::erase) change.check = check_through(views, binder.context.schema);
-  path.is_lenient = !binder.context.strict;
+  path.is_lenient = !binder.context.strictness.forbids(sql::Leniency::view_privilege);
   path.has_check = change.check.has_value();
   change.view_path = binder.view_paths.add(std::move(path));
 }

@@ -44,18 +44,22 @@ bool is_overridden(const Node& insert, const sql::Column& column) {
   return identity != sql::Identity::none && overriding == "OVERRIDING_USER_VALUE";
 }
 
-/// SQLite numbers a row whose INTEGER PRIMARY KEY is given as NULL. Under ddb.strict that is an error, unless a trigger may fill it.
-bool refuses_null_key(const Context& context, const sql::Table& table, const sql::Column& column) {
+/// SQLite numbers a row whose INTEGER PRIMARY KEY is given as NULL. To PostgreSQL that is an error, unless a trigger may fill it.
+bool is_required_key(const Context& context, const sql::Table& table, const sql::Column& column) {
   const auto is_before = [](const sql::Trigger* one) { return sql::parse_trigger(sql::parse_statement(one->sql)).is_before; };
-  return context.strict && !context.is_stored() && column.id == table.rowid_alias &&
+  return column.id == table.rowid_alias && context.strictness.is_of_client() && !context.is_stored() &&
          std::ranges::none_of(context.schema.triggers_of(table.name), is_before);
 }
 
 Value inserted_value(Binder& binder, const Node& insert, Value value, const sql::Table& table, const sql::Column& column) {
   const bool may_be_null = value.form != Form::constant && value.form != Form::untyped;
+  const bool is_null = value.form == Form::null;
   value = value_for(binder, std::move(value), table, column);
   if (is_overridden(insert, column)) return default_for(table, column, Change::Verb::insert, value.offset);
-  if (!may_be_null || !refuses_null_key(binder.context, table, column)) return value;
+  if (!may_be_null || !is_required_key(binder.context, table, column)) return value;
+  const sql::Strictness& strictness = binder.context.strictness;
+  if (is_null ? strictness.allows(sql::Leniency::null_key) : !strictness.forbids(sql::Leniency::null_key))
+    return watch_parameter(binder, sql::Leniency::null_key, value), value;
   const std::string message =
       fmt::format(R"(null value in column "{}" of relation "{}" violates not-null constraint)", column.name, table.identity.name);
   return call("coalesce", value.kind, {value, call("raise_error", dynamic, {message, "23502"})});

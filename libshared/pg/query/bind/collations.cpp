@@ -6,6 +6,7 @@
 
 #include "pg/query/bind/conversions.hpp"
 #include "pg/query/tree/build.hpp"
+#include "pg/query/tree/lenient_check.hpp"
 #include "pg/query/tree/refusal.hpp"
 #include "pg/query/tree/walk.hpp"
 #include "pg/type/collation.hpp"
@@ -48,7 +49,8 @@ Value bind_collation(Binder& binder, const Node& node, Scope& scope) {
   if (!order && (name == "nocase" || name == "rtrim" || name == "binary" || name == "decimal"))  // SQLite's
     return collated(convert(binder, std::move(value), dynamic), name);
   if (!order) stop_without_collation(name, node.offset());
-  if (binder.context.strict) check_collatable(value, node.offset());
+  check_unless_lenient(binder.context.strictness, sql::Leniency::misplaced_collation,
+                       [&] { check_collatable(value, node.offset()); });
   Kind kind = value.kind;
   kind.explicit_collation = true;
   set_collation(kind, *order);

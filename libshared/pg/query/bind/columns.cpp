@@ -66,7 +66,8 @@ std::optional<Value> dialect_column(Binder& binder, std::string_view table, std:
 
 std::optional<Value> named_value(Binder& binder, std::string_view table, std::string_view name, size_t offset, Scope& scope) {
   if (const Column* const column = scope.find(table, name, offset)) {
-    if (binder.context.strict && column->name != name) stop("42703", fmt::format("column \"{}\" does not exist", name), offset);
+    if (column->name != name && !binder.context.strictness.allows(sql::Leniency::column_case))
+      stop("42703", fmt::format("column \"{}\" does not exist", name), offset);
     return column->value;
   }
   // A table of FTS5 has a hidden column of its own name.

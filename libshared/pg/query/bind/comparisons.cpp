@@ -19,10 +19,10 @@ bool compare_as_sqlite(Binder& binder, Value& left, Value& right, bool equality)
            literal.literal[4] == '-';
   };
   const auto is_text_for = [&](const Value& text, const Value& other) {
-    if (binder.context.strict && is_number(other.type()) && other.type() != oid::oid) return false;
     const bool converts = text.form != Form::computed || other.form == Form::column;  // by the affinity of a column
-    if (is_json(text.type())) return converts && is_number(other.type());
-    return is_string(text.type()) && (converts || (!is_number(other.type()) && other.type() != oid::boolean));
+    if (!is_number(other.type())) return is_string(text.type()) && (converts || other.type() != oid::boolean);
+    return converts && (is_json(text.type()) || is_string(text.type())) &&
+           (other.type() == oid::oid || binder.context.strictness.allows(sql::Leniency::text_beside_number));
   };
   const auto has_same_texts = [&](const Value& one, const Value& other) {  // tags <> '', and arrays of other elements
     if (other.form != Form::untyped)
@@ -60,8 +60,8 @@ bool are_like_rows(const Kind& a, const Kind& b) {
 
 /// Releases have taken the first one.
 void check_collations(const Binder& binder, const Kind& first, const Value& second) {
-  if (binder.context.strict && first.explicit_collation && second.kind.explicit_collation &&
-      first.collation != second.kind.collation)
+  if (first.explicit_collation && second.kind.explicit_collation && first.collation != second.kind.collation &&
+      !binder.context.strictness.allows(sql::Leniency::misplaced_collation))
     stop("42P21", "collation mismatch between explicit collations", second.offset);
 }
 
@@ -87,7 +87,8 @@ void compare(Binder& binder, Value& left, Value& right, bool equality) {
     left = convert(binder, std::move(left), right.type() == oid::unknown ? oid::text : right.type());
   if (right.type() == oid::unknown) right = convert(binder, std::move(right), left.type());
   if (is_number(left.type()) && is_number(right.type())) return;
-  const bool two_jsons = left.type() != right.type() && is_json(left.type()) && is_json(right.type());
+  const bool two_jsons = left.type() != right.type() && is_json(left.type()) && is_json(right.type()) &&
+                         binder.context.strictness.allows(sql::Leniency::json_for_jsonb);
   const auto type = two_jsons                              ? oid::jsonb
                     : are_like_rows(left.kind, right.kind) ? oid::record
                                                            : shared_type(left.type(), right.type());
@@ -119,6 +120,7 @@ std::optional<Value> compare_each(Binder& binder, const Value& left, std::vector
 }
 
 Kind common(Binder& binder, std::span<const Value> values, bool strictly) {
+  const sql::Strictness& strictness = binder.context.strictness;
   Kind out{.nullable = false};
   const Value* first = nullptr;
   bool alike = true;
@@ -126,10 +128,13 @@ Kind common(Binder& binder, std::span<const Value> values, bool strictly) {
     auto type = shared_type(out.type, value.type());
     const bool mixes = is_string(out.type) || is_string(value.type()) || is_number(out.type) || is_number(value.type()) ||
                        (is_plain(out.type) && is_plain(value.type()));
-    if (!type && is_json(out.type) && is_json(value.type())) type = oid::jsonb;
+    if (!type && is_json(out.type) && is_json(value.type()) && strictness.allows(sql::Leniency::json_for_jsonb))
+      type = oid::jsonb;
     if (!type && is_array(out.type) && is_array(value.type()) && (out.type == oid::text_array || value.type() == oid::text_array))
       type = oid::text_array;
-    if (!type && mixes && !(binder.context.strict && is_number(out.type) != is_number(value.type()))) type = dynamic;  // TY3
+    if (!type && mixes &&
+        (is_number(out.type) == is_number(value.type()) || strictness.allows(sql::Leniency::text_beside_number)))
+      type = dynamic;  // TY3
     if (!type)
       stop("42804", fmt::format("types {} and {} cannot be matched", words_of(out.type), words_of(value.type())), value.offset);
     out.type = *type;

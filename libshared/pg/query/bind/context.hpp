@@ -18,6 +18,7 @@
 #include "pg/type/error.hpp"
 #include "pg/type/zone.hpp"
 #include "sql/parse/answer.hpp"
+#include "sql/parse/leniency.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::pg::queries {
@@ -56,7 +57,7 @@ struct Context {
   std::span<const uint32_t> parameters = {};  // their types, as far as the client has declared them
   bool view = false;                          // the query is stored, and other clients may run it
   bool awaits_tables = false;                 // a relation that does not exist may come later, with columns of any type (TY3)
-  bool strict = false;                        // ddb.strict
+  sql::Strictness strictness = {};            // ddb.strict
   bool keeps_tree = false;                    // in Written::tree
   Stored stored = Stored::no;
   std::span<const std::string> path = {};  // the schemas that are searched for names; empty: public, and nothing temporary

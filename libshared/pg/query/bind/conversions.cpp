@@ -88,7 +88,9 @@ Value typed_literal(const Binder& binder, Value value, uint32_t type) {
   const size_t offset = value.offset;
   const auto placed = [offset](Value made) { return made.offset = offset, made; };
   if (type == oid::character) value.literal = char_text(char_number(value.literal));
-  if (type == oid::name && binder.context.strict) value.literal = name_of_text(value.literal);
+  const sql::Strictness& strictness = binder.context.strictness;
+  if (type == oid::name && name_of_text(value.literal) != value.literal && !strictness.allows(sql::Leniency::long_name))
+    value.literal = name_of_text(value.literal);
   if (is_string(type)) return placed(text_constant(std::move(value.literal), type));
   if (binder.context.resolutions != nullptr && !is_number(type))
     binder.context.resolutions->literals.push_back({offset, value.literal, type});
@@ -99,7 +101,7 @@ Value typed_literal(const Binder& binder, Value value, uint32_t type) {
   if (const auto number = type == oid::numeric ? Decimal::of(trimmed(value.literal)) : std::nullopt)
     return placed(number_constant(number->text(), type));
   // Dumps of earlier releases may have ragged arrays.
-  if ((binder.context.strict || !value.literal.starts_with('{')) && !check_braces(value.literal, type))
+  if (!check_braces(value.literal, type) && !(value.literal.starts_with('{') && strictness.allows(sql::Leniency::ragged_array)))
     stop("22P02", fmt::format("malformed array literal: \"{}\"", value.literal), offset);
   const uint32_t inner = is_array(type) ? type_of(type).element : type;
   // 'now' is another moment at each run, and so is the zone of a time that names none.
@@ -141,10 +143,23 @@ Value leniently_storable(Binder& binder, Value value, const Kind& kind) {
   return value;
 }
 
+/// Parameters of the types that are read by a cast are texts here, also where PostgreSQL gives them the column's type.
+bool is_stored_by_cast(const Binder& binder, uint32_t from, uint32_t type) {
+  return is_convertible(from, type) && (is_read_by_cast(type) || binder.context.strictness.allows(sql::Leniency::assigned_type));
+}
+
+/// Under ddb.strict, the rewrite has the SQL refuse that value.
+void note_negative_zero(const Binder& binder, const Value& value) {
+  const bool is_zero = value.form == Form::constant && value.literal.starts_with("-0") &&
+                       value.literal.find_first_not_of("-0.") == std::string::npos;
+  if (is_zero) binder.context.strictness.note(sql::Leniency::negative_zero);
+  watch_parameter(binder, sql::Leniency::negative_zero, value);
+}
+
 Value assignable(Binder& binder, Value value, const Kind& kind, const std::string& column) {
   const uint32_t from = value.type(), type = kind.type;
   const bool mismatch = is_enumeration(type) && is_enumeration(from) && from != type;
-  if (mismatch || (!is_assignable(from, type) && !is_convertible(from, type)))
+  if (mismatch || (!is_assignable(from, type) && !is_stored_by_cast(binder, from, type)))
     stop("42804", fmt::format("column \"{}\" is of type {} but expression is of type {}", column, words_of(type), words_of(from)),
          value.offset);
   if (from == oid::float4 && type == oid::float8) return value;  // the column's declaration tells how
@@ -263,7 +278,9 @@ Value as_condition(Binder& binder, Value value) {
   if (binder.context.is_loose()) return as_literal_of(binder, std::move(value), oid::boolean);
   if (is_one_bit(value.kind)) value = convert(binder, std::move(value), oid::int4);
   const bool has_year = value.type() == oid::date || value.type() == oid::timestamp || value.type() == oid::timestamptz;
-  if ((is_plain(value.type()) || has_year) && !is_implicit(value.type(), oid::boolean))  // TY3: WHERE deleted_at
+  // TY3: WHERE deleted_at
+  if ((is_plain(value.type()) || has_year) && !is_implicit(value.type(), oid::boolean) &&
+      (value.type() == dynamic || binder.context.strictness.allows(sql::Leniency::condition_type)))
     return conversion(convert(binder, std::move(value), dynamic), {.type = oid::boolean}, Coercion::relabel);
   if (!is_implicit(value.type(), oid::boolean))
     stop("42804", "a condition must be type boolean, not type " + words_of(value.type()), value.offset);
@@ -278,6 +295,7 @@ Value stored(Binder& binder, Value value, const Kind& kind, const sql::Column& c
   if (binder.context.is_loose() && !converts) value = as_literal_of(binder, std::move(value), type);
   else if (type != oid::unknown && from != dynamic)
     value = assignable(binder, leniently_storable(binder, std::move(value), kind), kind, column.name);
+  if (is_real(type) && !binder.context.is_stored()) note_negative_zero(binder, value);
   Value out = conversion(value, kind, Coercion::assignment);
   out.name = column.type;
   return out;
@@ -301,6 +319,12 @@ Value as_argument(Value value) {
 Value as_one_value(Value value) {
   if (!value.is_row()) return value;
   return conversion(value, value.kind, Coercion::relabel);
+}
+
+void watch_parameter(const Binder& binder, sql::Leniency leniency, const Value& value) {
+  if (value.op == Op::conversion) watch_parameter(binder, leniency, value.operands[0]);
+  if (value.op == Op::parameter && value.number > 0)
+    binder.context.strictness.watch_parameter(leniency, static_cast<size_t>(value.number));
 }
 
 Value bind_condition(Binder& binder, const Node& node, Scope& scope) {

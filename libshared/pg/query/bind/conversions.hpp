@@ -35,6 +35,9 @@ Value as_argument(Value value);
 /// Makes a row one value, which is compared as a record and not field by field. Other values stay.
 Value as_one_value(Value value);
 
+/// If the value is a parameter, perhaps converted, has each run of the statement find out whether its value needs the leniency.
+void watch_parameter(const Binder& binder, sql::Leniency leniency, const Value& value);
+
 /// Binds an expression that has to be boolean.
 Value bind_condition(Binder& binder, const Node& node, Scope& scope);
 /// Binds an expression, and converts it to the type.

@@ -56,7 +56,8 @@ Kind field_kind(const Context& context, const Kind& row, const std::string& colu
   kind.exact = kind.type == oid::numeric;
   const auto made = made_type(schema, row.type);
   if (const sql::Table* const table = made ? schema.find_table(made->name) : nullptr)
-    kind.domain = descriptor_of(*table).column(column).domain, kind.admits_null = !context.strict;
+    kind.domain = descriptor_of(*table).column(column).domain,
+    kind.admits_null = !context.strictness.forbids(sql::Leniency::null_in_domain);
   return kind;
 }
 

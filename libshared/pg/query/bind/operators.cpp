@@ -223,8 +223,9 @@ Value apply_operator(Binder& binder, std::string_view symbol, Value left, Value 
   }
   if (symbol == "#=") return populated(binder, left, right);
   // Without ddb.strict, a key that the object lacks may be a path of SQLite's.
-  if (binder.context.strict && symbol.starts_with("->") && is_json(left.type()) &&
-      (right.literal == "$" || right.literal.starts_with("$.") || right.literal.starts_with("$[")))
+  if (symbol.starts_with("->") && is_json(left.type()) &&
+      (right.literal == "$" || right.literal.starts_with("$.") || right.literal.starts_with("$[")) &&
+      !binder.context.strictness.allows(sql::Leniency::json_key_as_path))
     return resolve(binder, symbol == "->" ? "#>" : "#>>", {left, array_of(binder, {right})}, offset);
   type_leniently(binder, symbol, left, right);
   const bool negate = symbol.starts_with("!~");

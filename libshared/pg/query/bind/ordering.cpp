@@ -77,11 +77,12 @@ void bind_limit(Binder& binder, const Node& node, Select& select, Scope* outer) 
   select.with_ties = node["limitOption"].text() == "LIMIT_OPTION_WITH_TIES";
   if (const Node& count = node["limitCount"]) select.limit = bind_as(binder, oid::int8, count, scope);
   if (const Node& skipped = node["limitOffset"]) select.offset = bind_as(binder, oid::int8, skipped, scope);
-  const auto is_negative = [&](const std::optional<Value>& amount) {  // to SQLite that means none
-    return binder.context.strict && amount && amount->op == Op::number && amount->literal.starts_with('-');
+  const auto is_refused = [&](const std::optional<Value>& amount, sql::Leniency leniency) {  // to SQLite, negative means none
+    if (amount && amount->form == Form::parameter) watch_parameter(binder, leniency, *amount);
+    return amount && amount->op == Op::number && amount->literal.starts_with('-') && !binder.context.strictness.allows(leniency);
   };
-  if (is_negative(select.limit)) stop("2201W", "LIMIT must not be negative");
-  if (is_negative(select.offset)) stop("2201X", "OFFSET must not be negative");
+  if (is_refused(select.limit, sql::Leniency::negative_limit)) stop("2201W", "LIMIT must not be negative");
+  if (is_refused(select.offset, sql::Leniency::negative_offset)) stop("2201X", "OFFSET must not be negative");
   if (scope.aggregates > 0) stop("42803", "aggregate functions are not allowed in LIMIT", node["limitCount"].offset());
   if (select.limit && !select.with_ties && select.limit->form == Form::constant)
     select.single = select.single || select.limit->literal == "0" || select.limit->literal == "1";

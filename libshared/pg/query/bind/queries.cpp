@@ -45,8 +45,8 @@ Select bind_select(Binder& binder, const Node& node, Scope* outer) {
   if (const Node& where = node["whereClause"]) out.where = bind_condition(binder, where, scope);
   if (scope.aggregates > 0) stop("42803", "aggregate functions are not allowed in WHERE or FROM", node["whereClause"].offset());
   const auto never_blocks = [](const Lock& lock) { return lock.wait != Lock::Wait::block; };
-  if (binder.context.strict && scope.sources.size() > 1 && out.where && out.where->varies() &&
-      std::ranges::any_of(out.locks, never_blocks))
+  if (scope.sources.size() > 1 && out.where && out.where->varies() && std::ranges::any_of(out.locks, never_blocks) &&
+      !binder.context.strictness.allows(sql::Leniency::repeated_condition))
     unsupported("a volatile function in the WHERE of a join with SKIP LOCKED or NOWAIT", out.where->offset, "lock in a subquery");
   scope.has_sets = has_grouping_sets(node);
   if (scope.has_sets)  // a key is NULL in the sets that lack it

@@ -64,11 +64,13 @@ void find_stored(const Context& context, std::string_view space, From& from, Sou
     from.shape = From::Shape::sequence;
     from.columns = {{"last_value", {.type = oid::int8}}, {"log_cnt", {.type = oid::int8}}, {"is_called", {.type = oid::boolean}}};
   } else {
-    const sql::SchemaObject* const other = context.strict ? context.schema.find_object(from.name) : nullptr;
-    if (other != nullptr && other->kind() == sql::ObjectKind::composite)
-      stop("42809", "\"" + name + "\" is a composite type", from.offset);
-    if (other != nullptr && !context.schema.views.contains(other->id))  // only SQLite takes it for a view
+    const sql::SchemaObject* const other = context.schema.find_object(from.name);
+    // Only SQLite takes it for a view.
+    if (other != nullptr && !context.schema.views.contains(other->id) &&
+        !context.strictness.allows(sql::Leniency::inexact_name)) {
+      if (other->kind() == sql::ObjectKind::composite) stop("42809", "\"" + name + "\" is a composite type", from.offset);
       stop("42P01", "relation \"" + name + "\" does not exist", from.offset);
+    }
     if (from.table == nullptr) from.name = name, from.space = space == "public" || space == "pg_catalog" ? "" : space;
     from.columns = context.described(From{.name = from.name, .space = from.space});
     source.has_hidden = true;

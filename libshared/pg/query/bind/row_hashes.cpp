@@ -58,7 +58,8 @@ std::optional<Value> bind_row_version(Binder& binder, std::string_view table, si
     if (table.empty() && is_table(one) && std::exchange(source, &one) != nullptr)
       stop("42702", "column reference \"xmin\" is ambiguous", offset);
   if (source == nullptr || !is_table(*source)) return std::nullopt;
-  if (binder.context.strict) unsupported("xmin under ddb.strict", offset, "keep a version in a column");
+  if (!binder.context.strictness.allows(sql::Leniency::row_version))
+    unsupported("xmin under ddb.strict", offset, "keep a version in a column");
   binder.has_row_version = true;
   Value hash = hash_of_values(column_values(*source), oid::xid);
   if (!source->optional) return hash;

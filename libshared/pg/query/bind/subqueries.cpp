@@ -92,7 +92,8 @@ Value value_of_query(Binder& binder, Select select, Op op) {
   resolve_results(binder, select);
   Kind kind = select.targets.front().value.kind;
   // Releases have taken the first of several rows, if ORDER BY says which that is.
-  select.single |= op == Op::subquery && !binder.context.strict && !select.order.empty() && !select.limit && !select.offset;
+  if (op == Op::subquery && !select.single && !select.order.empty() && !select.limit && !select.offset)
+    select.single = binder.context.strictness.allows(sql::Leniency::sorted_subquery);
   if (op == Op::array_query) check_element_type(select.targets.front().value), kind = array_kind(kind);
   kind.nullable = op == Op::subquery, kind.table = 0, kind.explicit_collation = false;
   return completed({.op = op, .kind = std::move(kind), .query = shared(std::move(select))});

@@ -25,11 +25,12 @@ Upsert upsert_by(const sql::Table& table, const sql::Index& index) {
   return out;
 }
 
-Upsert upsert_by_constraint(const sql::Table& table, std::string_view name, size_t offset, bool strict) {
+Upsert upsert_by_constraint(const sql::Table& table, std::string_view name, size_t offset, const sql::Strictness& strictness) {
   const auto is_it = [&](const std::string& stored) { return sql::same_name(sql::name_within(table, stored), name); };
   for (const sql::Index& index : table.indexes) {
-    if (strict && index.identity.kind != sql::ObjectKind::constraint) continue;
-    if (sql::same_name(index.identity.name, name) || is_it(index.name)) return upsert_by(table, index);
+    if (!sql::same_name(index.identity.name, name) && !is_it(index.name)) continue;
+    if (index.identity.kind == sql::ObjectKind::constraint || strictness.allows(sql::Leniency::conflict_index))
+      return upsert_by(table, index);
   }
   if (is_it(table.name + "_pkey") || is_it(table.primary_key_index_name) || is_it(descriptor_of(table).primary_key().name))
     return {.keys = key_values(table, table.has_key_beside_rowid() ? table.primary_key : table.declared_key())};
@@ -62,8 +63,12 @@ Value key_column(const sql::Table& table, const sql::Column& column) { return co
 
 ArbiterParts bind_conflict_target(Binder& binder, const sql::Table& table, const Node& target, Scope& scope) {
   const auto bind = [&](const Node& node) {
-    const auto expression = [&] { return binder.expression(node, scope); };
-    return binder.context.strict ? without_string_casts(expression()) : bind_arbiter_part(expression);
+    try {
+      return without_string_casts(binder.expression(node, scope));
+    } catch (const Refusal&) {  // it may be in SQLite's dialect
+      if (!binder.context.strictness.allows(sql::Leniency::conflict_target)) throw;
+      return null_value();
+    }
   };
   const auto parameters = binder.parameters;
   ArbiterParts out;
@@ -105,10 +110,14 @@ std::set<std::string> columns_of_key(const Value& key) {
 
 bool is_same_part(const Value& a, const Value& b) { return a.op != Op::null && same(a, b); }
 
-/// `strict`: only what cannot be compared may be the same. Otherwise so may any expressions of the same columns, as releases took them.
-bool may_be_same_key(const Value& a, const Value& b, bool strict) {
-  if (is_column_key(a) || is_column_key(b)) return same(a, b);
-  return a.op == Op::null || b.op == Op::null || (strict ? same(a, b) : columns_of_key(a) == columns_of_key(b));
+/// An expression that cannot be bound may be the same as any other.
+bool may_be_same_key(const Value& a, const Value& b) {
+  return same(a, b) || (!is_column_key(a) && !is_column_key(b) && (a.op == Op::null || b.op == Op::null));
+}
+
+/// Releases have taken any expressions of the same columns for each other.
+bool is_similar_key(const Value& a, const Value& b) {
+  return may_be_same_key(a, b) || (!is_column_key(a) && !is_column_key(b) && columns_of_key(a) == columns_of_key(b));
 }
 
 /// Chooses the unique index that has the target's keys in any order, and whose conditions the target has too. Not all that implies a
@@ -119,7 +128,9 @@ Upsert upsert_by_keys(Binder& binder, const sql::Table& table, const Node& targe
   const auto is_implied = [&](const Value& condition) {
     return std::ranges::any_of(wanted.conditions, [&](const Value& one) { return is_same_part(one, condition); });
   };
-  const auto may_be_same = [&](const Value& a, const Value& b) { return may_be_same_key(a, b, binder.context.strict); };
+  const sql::Strictness& strictness = binder.context.strictness;
+  const auto may_be_meant = strictness.forbids(sql::Leniency::conflict_target) ? may_be_same_key : is_similar_key;
+  bool is_only_similar = false;
   const sql::Index* certain = nullptr;
   std::vector<const sql::Index*> possible;
   for (const sql::Index& index : table.indexes) {
@@ -127,10 +138,12 @@ Upsert upsert_by_keys(Binder& binder, const sql::Table& table, const Node& targe
     const ArbiterParts own = bind_unique_index(binder, table, index);
     if (std::ranges::is_permutation(own.keys, wanted.keys, is_same_part) && std::ranges::all_of(own.conditions, is_implied)) {
       if (certain == nullptr || (!certain->where.empty() && index.where.empty())) certain = &index;  // it has all rows
-    } else if (index.where.empty() != partial && std::ranges::equal(own.keys, wanted.keys, may_be_same)) {
+    } else if (index.where.empty() != partial && std::ranges::equal(own.keys, wanted.keys, may_be_meant)) {
       possible.push_back(&index);
+      is_only_similar = !std::ranges::equal(own.keys, wanted.keys, may_be_same_key);
     }
   }
+  if (certain == nullptr && is_only_similar) strictness.note(sql::Leniency::conflict_target);
   if (certain != nullptr || possible.size() == 1) return upsert_by(table, certain != nullptr ? *certain : *possible.front());
   if (has_expression || !possible.empty())
     stop("42P10", "there is no unique or exclusion constraint matching the ON CONFLICT specification", target.offset());
@@ -143,9 +156,10 @@ Upsert upsert_by_keys(Binder& binder, const sql::Table& table, const Node& targe
 
 Upsert bind_upsert(Binder& binder, const Node& clause, const sql::Table& table, Scope& scope) {
   const Node& target = clause["infer"];
-  Upsert out = !target             ? Upsert{}
-               : target["conname"] ? upsert_by_constraint(table, target["conname"].text(), target.offset(), binder.context.strict)
-                                   : upsert_by_keys(binder, table, target, scope);
+  Upsert out = !target ? Upsert{}
+               : target["conname"]
+                   ? upsert_by_constraint(table, target["conname"].text(), target.offset(), binder.context.strictness)
+                   : upsert_by_keys(binder, table, target, scope);
   if (clause["action"].text() == "ONCONFLICT_NOTHING") return out;
   const auto is_proposed = [](const Node* reference) { return reference->peek("fields").at(0).text() == excluded_source; };
   if (sql::same_name(table.name, excluded_source) && std::ranges::any_of(nodes_with(clause, "fields"), is_proposed))

@@ -129,6 +129,9 @@ std::vector<Value> arguments_for(Binder& binder, const Choice& choice, const Nod
       value = node(Op::array, type, std::move(items));
     } else {
       value = choice.given[places[i].front()];
+      if (is_json(value.type()) && is_json(type.type) && value.type() != type.type &&
+          !binder.context.strictness.allows(sql::Leniency::json_for_jsonb))
+        stop("42883", fmt::format("function {} does not take {}", choice.callee.name, words_of(value.type())), call.offset());
     }
     out.push_back(constrained(binder, as_one_value(convert(binder, std::move(value), type.type)), type, call.offset()));
   }

@@ -65,7 +65,7 @@ Value as_composite(const Value& text, uint32_t type, bool keeps_zeros) {
 Value within_name(const Rewriter& rewriter, Value value) {
   const bool has_names = value.type() == oid::name || value.type() == oid::name_array;
   const bool is_cut = value.form == Form::null || (value.form == Form::constant && value.type() == oid::name);
-  if (!has_names || is_cut || !rewriter.context.strict) return value;
+  if (!has_names || is_cut || !rewriter.context.strictness.forbids(sql::Leniency::long_name)) return value;
   return called("pg_as", value, value.type(), {type_of(value.type()).name});
 }
 
@@ -113,7 +113,8 @@ Value converted_to_array(const Rewriter& rewriter, Value value, uint32_t type) {
 
 /// Under ddb.strict a column refuses -0, which it would store as 0.
 Value with_sign_checked(const Rewriter& rewriter, Value value) {
-  if (!rewriter.context.strict || rewriter.context.is_stored() || !is_real(value.type()) || value.form == Form::null)
+  if (!rewriter.context.strictness.forbids(sql::Leniency::negative_zero) || rewriter.context.is_stored() ||
+      !is_real(value.type()) || value.form == Form::null)
     return value;
   if (value.form == Form::constant && !value.literal.starts_with("-0")) return value;
   return called("pg_stored_real", value, value.type());

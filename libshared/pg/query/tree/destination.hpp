@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "pg/type/zone.hpp"
+#include "sql/parse/leniency.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::pg::queries {
@@ -22,7 +23,7 @@ struct Destination {
   bool view = false;  // the query is stored, and other clients may run it
   Stored stored = Stored::no;
   bool in_definition = false;  // it is a part of one, such as a CHECK or a policy
-  bool strict = false;         // ddb.strict
+  sql::Strictness strictness = {};
 
   bool is_stored() const { return stored != Stored::no; }
   bool is_loose() const { return stored == Stored::loosely; }
