@@ -87,6 +87,7 @@ class ExactNames {
 
   void visit(const Node& node) {
     if (node.size() == 0 || &node == &created_ || &node == refreshed_) return;
+    if (node.is("A_Const") || node.is("ColumnRef")) return;  // most of a tree, and without names of objects
     if (node.member() == "lockedRels" || node.member() == "schemaElts") return;
     if (node.peek("relname")) check_relation(node);
     check_other_names(node);
