@@ -29,6 +29,7 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/alter_table.hpp"
+#include "sql/schema_text/partition_tree.hpp"
 
 namespace ddb::pg::define {
 
@@ -296,10 +297,15 @@ void TableChanges::validate(const std::string& name) {
   std::vector<sql::TableDescriptor::Constraint> all{declared.checks.begin(), declared.checks.end()};
   all.insert(all.end(), declared.foreign_keys.begin(), declared.foreign_keys.end());
   for (const sql::TableDescriptor::Constraint& one : all) {
-    if (one.valid || !sql::same_name(sql::name_within(table, one.name), name)) continue;
+    if (!sql::same_name(sql::name_within(table, one.name), name)) continue;
+    if (one.valid) return;
     pass("DROP CONSTRAINT " + sql::quote_name(one.name));
     pass("ADD CONSTRAINT " + sql::quote_name(one.name) + " " + sql::with_validity(one.sql, true));
+    return;
   }
+  // Only the session knows a key that waits for the commit.
+  if (table.id < temporary_ids && !sql::Partition::find(schema_, table.name))
+    pass("VALIDATE CONSTRAINT " + sql::quote_name(name));
 }
 
 /// TYPE type [USING (value)]: it says what the values become, unless they stay as they are.

@@ -132,7 +132,9 @@ class DefaultWriter {
       const Parsed later{"SELECT coalesce(" + value_.stored_words() + ", NULL)", value_.text};
       return with_default_source(sole_expression(later).for_column({}, column_), value_.stored_words());
     }
-    if (value_.text.reading().strict && !may_be_dialect(error) && kind_.type != oid::unknown) stop(error);
+    if (!may_be_dialect(error) && kind_.type != oid::unknown &&
+        !value_.text.reading().strictness.allows(sql::Leniency::default_type))
+      stop(error);
     if (literal().is("A_Const")) return print(Expression{value_.text, literal(), {}}.translated({}, Stored::loosely).rewritten);
     const queries::Value loose = value_.translated({}, Stored::loosely).rewritten;
     if (postgres_function_in(loose).empty()) return loose.op == queries::Op::keyword ? print(loose) : "(" + print(loose) + ")";
@@ -168,14 +170,15 @@ std::optional<std::string> retyped_default(const Text& text, const sql::Column& 
   if (keeps_values(from, to) && !sql::source_of_default(column.default_sql)) return std::nullopt;
   const bool is_text_literal = sql::DefaultLiteral::decode(column.default_sql).kind == sql::DefaultLiteral::Kind::text;
   if (is_text_literal && (!is_assignable(from.oid, to.oid) || is_enumeration(to.oid))) {
-    if (text.reading().strict && from.oid != to.oid)
+    if (from.oid != to.oid && !text.reading().strictness.allows(sql::Leniency::default_type))
       stop("42804", "default for column \"" + column.name + "\" cannot be cast automatically to type " + type_words(to.oid, -1));
     words = column.default_sql;  // releases have read it as a value of the new type
   }
   const Parsed parsed{"SELECT " + words, text};
   if (!parsed) return std::nullopt;  // it is in SQLite's dialect
   auto made = caught([&] { return default_value(sole_expression(parsed), declared); });
-  if (!made && !text.reading().strict) {  // it converts by its text, so only a row that takes it may fail
+  if (!made && text.reading().strictness.allows(
+                   sql::Leniency::default_type)) {  // it converts by its text, so only a row that takes it may fail
     const Parsed by_text{"SELECT (" + words + ")::text", text};
     made = caught([&] { return default_value(sole_expression(by_text), declared); });
     if (!made) return std::nullopt;

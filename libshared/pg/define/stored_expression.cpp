@@ -147,7 +147,7 @@ class StoredWriter {
       if (const queries::Value routed = with_session_calls(*exact); try_out(print(routed), table_, stored_))
         return with_source(routed, source());
     const bool is_mutable = !exact && exact.error().sqlstate == "42P17";  // then its SQL may be no expression of PostgreSQL's
-    if (is_mutable && value_.text.reading().strict) stop(exact.error());
+    if (is_mutable && !value_.text.reading().strictness.allows(sql::Leniency::mutable_expression)) stop(exact.error());
     if (loose && (function.empty() || temporary_))
       return is_mutable ? with_source(*loose, source()) : StoredForm{*loose, print(*loose)};
     if (!exact && (loose || is_mutable)) stop(exact.error());

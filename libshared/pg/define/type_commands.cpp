@@ -15,6 +15,7 @@
 #include "pg/query/tree/lenient_check.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/type_rules.hpp"
+#include "pg/translate/fixed_moments.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/type/collation.hpp"
 #include "pg/type/identifier.hpp"
@@ -133,6 +134,9 @@ Command create_domain(const Node& node, const Reading& reading) {
   const std::string text = folded(reading.text);
   sql::Edits edits{text};
   fix_names(node, reading, edits);
+  const size_t base = node["typeName"].offset();
+  for (const Node& one : node["constraints"])
+    fix_moments_of_domain(reading, one["raw_expr"], text.substr(base, behind_type(text, node["typeName"]) - base), edits);
   return DomainCommand{.domains = {{name, edits.apply(node["typeName"].offset(), text.size())}}, .creates = true};
 }
 
@@ -206,6 +210,8 @@ Command alter_domain(const Node& node, const Reading& reading) {
     const auto part = (change.kind == add_check ? source.list_at(given.offset()) : source.items(source.begin_of(given))).at(0);
     sql::Edits edits{text};
     fix_names(given, reading, edits);
+    fix_moments_of_domain(reading, change.kind == add_check ? given["raw_expr"] : given,
+                          sql::quote_name(altered_type(node["typeName"], true, reading)), edits);
     change.text = edits.apply(part.begin, part.end);
   }
   return as_command({"ALTER DOMAIN", altered_type(node["typeName"], true, reading), {std::move(change)}});

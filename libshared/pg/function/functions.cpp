@@ -12,6 +12,7 @@
 #include "pg/catalog/domain_columns.hpp"
 #include "pg/catalog/environment.hpp"
 #include "pg/define/materialized.hpp"
+#include "pg/define/partition_key.hpp"
 #include "pg/define/shown_routine.hpp"
 #include "pg/function/aggregate.hpp"
 #include "pg/function/kernels.hpp"
@@ -36,6 +37,7 @@
 #include "pg/type/system_relations.hpp"
 #include "pg/type/values.hpp"
 #include "sql/condition/volatile_calls.hpp"
+#include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
 
 namespace ddb::pg {
@@ -323,12 +325,22 @@ void index_property(const Call& call) {
 }
 void constraint_definition(const Call& call) {
   const auto schema = call.schema();
-  if (const auto index = find_index(*schema, call.integer(0))) return call.give(constraint_text(*index));
+  if (const auto index = find_index(*schema, call.integer(0))) return give_definition(call, constraint_text(*index));
   for (const auto& one : constraints_beside(*schema, parentheses_for(call.integer(1) != 0), call.integer(0)))
     if (one.oid == call.integer(0)) return give_definition(call, one.text);
   for (const DomainView& domain : domains_in(*schema))
     for (const DomainView::Check& check : domain.checks)
       if (check.oid == call.integer(0)) return give_definition(call, check.text);
+}
+void partition_key_definition(const Call& call) {
+  const auto schema = call.schema();
+  for (const auto& [id, table] : schema->tables) {
+    const auto key = oid_of(id) == call.integer(0) ? PartitionKey::of(table) : std::nullopt;
+    if (!key) continue;
+    const std::string words = key->words(table);
+    const size_t list = words.find('(');
+    call.give(words.substr(0, list) + shown_to(words.substr(list), *schema, search_path(call)));
+  }
 }
 void give_view_definition(const Call& call) {
   const auto schema = call.schema();
@@ -352,9 +364,9 @@ std::optional<int64_t> find_relation(const Call& call, std::string_view name) {
     if (const auto found =
             one == "pg_catalog" ? std::nullopt : relation_number(*schema, sql::stored_name_of(*schema, {one, own})))
       return found;
-  if (session.settings->parsed().strict && place_of(*schema, own).name == own && find_system_relation(own) == nullptr)
-    return std::nullopt;
-  return relation_number(*schema, own);
+  const auto found = relation_number(*schema, own);
+  const bool is_outside_path = found && place_of(*schema, own).name == own && find_system_relation(own) == nullptr;
+  return is_outside_path && !session.settings->strictness().allows(sql::Leniency::inexact_name) ? std::nullopt : found;
 }
 std::optional<std::string> shown_relation(const Call& call, int64_t number) {
   const auto schema = call.schema();
@@ -376,18 +388,31 @@ bool is_visible_object(const Call& call, uint32_t type) {
   return name.empty() || is_in_path(call, *schema, name);
 }
 /// Of a number, of f, or of shop.f(int, text). Zero: there is no such function.
+/// The OID of the only built-in function with this name, and with these types of arguments if they are given; zero: none.
+SqlResult<int64_t> built_in_number(const Call& call, const std::string& name, const std::optional<std::string>& types) {
+  const auto query = sql::Query::prepare(call.db(),
+                                         "SELECT iif(count(*) = 1, min(oid), 0) FROM pg_proc "
+                                         "WHERE proname = ?1 AND pronamespace = 11 AND proargtypes = ifnull(?2, proargtypes)");
+  if (!query) return refuse(query.error());
+  query->bind(1, std::string_view{name});
+  if (types) query->bind(2, std::string_view{*types});
+  return query->step() == SQLITE_ROW ? SqlResult<int64_t>{query->integer(0)} : refuse(sql::sqlite_error(call.db()));
+}
 SqlResult<int64_t> function_number(const Call& call, const std::string& text) {
   if (const int64_t number = call.integer(0) != 0 ? call.integer(0) : type_function_number(text); number != 0) return number;
   const sql::ParsedStatement s = sql::parse_statement(text);
   const auto name = [&](size_t i) { return s.at(i).starts_with('"') ? s.name(i) : sql::to_lower(s.at(i)); };
   const size_t last = s.symbol(1, ".") ? 2 : 0;
   if (!s.is_name(last)) return 0;
-  std::optional<std::string> types;
+  std::optional<std::string> types, numbers;
   if (s.symbol(last + 1, "(")) {
     const auto model =
         Routine::read("CREATE FUNCTION f" + text.substr(s.tokens[last + 1].offset) + " RETURNS void LANGUAGE sql AS 'SELECT'");
     if (!model) return std::unexpected(model.error());
     types = model->signature();
+    numbers.emplace();
+    for (const auto& argument : model->arguments)
+      *numbers += fmt::format("{}{}", numbers->empty() ? "" : " ", number_of_type(*call.schema(), argument.type));
   }
   const auto schema = call.schema();
   for (const std::string& where : last > 0 ? std::vector{name(0)} : search_path(call)) {
@@ -396,7 +421,11 @@ SqlResult<int64_t> function_number(const Call& call, const std::string& text) {
     if (views.size() > 1) return refuse("42725", "more than one function named \"" + text + "\"");
     if (!views.empty()) return oid_of(schema->find_routine(views.front())->id);
   }
-  return 0;
+  const auto number = last == 0 || name(0) == "pg_catalog" ? built_in_number(call, name(last), numbers) : 0;
+  if (number != 0 || !types) return number;  // the catalogs name functions that pg_proc lacks
+  if (queries::is_built_in(name(last)) || queries::is_missing_function(name(last)))
+    return refuse("0A000", "looking up the built-in function " + text + " is not supported", "search pg_proc");
+  return refuse("42883", "function \"" + text + "\" does not exist");
 }
 /// A relation's name for its number, and its number for its name.
 void regclass(const Call& call, const std::string& text) {
@@ -727,6 +756,7 @@ constinit const FunctionList of_the_session{
     Function{"pg_function_is_visible", strict<is_visible_object>},
     Function{"pg_relation_is_publishable", entry<always<0>>},
     Function{"pg_get_expr", entry<expression>},
+    Function{"pg_get_partkeydef", strict<partition_key_definition>},
     Function{"pg_get_indexdef", entry<index_definition>},
     Function{"pg_index_column_has_property", entry<index_property>},
     Function{"pg_get_constraintdef", entry<constraint_definition>},

@@ -25,12 +25,6 @@ std::optional<int64_t> size_of_type(uint32_t type, int32_t modifier) {
   return pg::sizes_of(DeclaredType{type, modifier}).*size;
 }
 
-void partition_key_words(const Call& call) {
-  const auto schema = call.schema();
-  for (const auto& [id, table] : schema->tables)
-    if (const auto key = oid_of(id) == call.integer(0) ? PartitionKey::of(table) : std::nullopt) call.give(key->words(table));
-}
-
 void partition_condition_words(const Call& call) {
   const auto schema = call.schema();
   for (const auto& [id, table] : schema->tables)
@@ -108,7 +102,6 @@ constinit const FunctionList catalog_functions{
     Function{"pg_acl_parts", 2, strict<acl_parts>},
     Function{"pg_get_partition_constraintdef", strict<partition_condition_words>},
     Function{"pg_partition_root", strict<partition_root>},
-    Function{"pg_get_partkeydef", strict<partition_key_words>},
     Function{"pg_current_wal_lsn", entry<log_position>},
     Function{"pg_lsn", 1, strict<log_position>},
     Function{"pg_wal_lsn_diff", strict<log_position>},

@@ -208,7 +208,7 @@ SqlResult<void> CopyIn::insert_copied(bool is_last) {
   if (auto minded = switches_.any() ? switches_.mind(copy.command.table) : SqlResult<void>{}; !minded) return minded;
   NoRows none;
   if (copy.insert.empty() || copy.waiting != copy.batch_rows) copy.insert = insert_text(copy.command.table, copy.columns, copy.waiting);
-  auto inserted = executor_.execute_change(copy.insert, copy.values, none, {.next_part = next});
+  auto inserted = executor_.execute_change(copy.insert, copy.values, none, {.next_part = next, .skips_rules = true});
   if (!inserted) {
     inserted.error().position.reset();
     errors_.blame(copy.command.table);

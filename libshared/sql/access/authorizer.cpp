@@ -17,6 +17,7 @@
 #include "sql/access/scopes.hpp"
 #include "sql/constraint/foreign_key_index.hpp"
 #include "sql/numbering/sequence.hpp"
+#include "sql/parse/leniency.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/possible_names.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -735,6 +736,7 @@ SqlResult<void> Authorizer::permits(const ParsedStatement& s, const std::shared_
   for (ViewPath& one : direct.all)
     std::erase_if(one.uses, [&](const ViewPath::Use& use) { return !is_partition(schema->find_view(use.view)); });
   auto own = impl_->without_stand_ins(impl_->check_statement(s, path_of_target(s, &direct)->uses.empty() ? nullptr : &direct));
+  if (own) count_use(Leniency::view_privilege);
   return own || lacks_policies(own.error()) ? own : may;
 }
 

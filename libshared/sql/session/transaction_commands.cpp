@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/numbering/taken_keys.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/read/as_of.hpp"
 
@@ -94,17 +95,21 @@ SqlResult<void> TransactionCommands::fire_deferred_triggers() {
 
 Executed TransactionCommands::commit(const ParsedStatement& s) {
   if (!block_.is_open()) return refuse(SqlState::no_active_sql_transaction, "cannot commit - no transaction is active");
+  // Deferred triggers run again after a replay, and the client must get only the notices of their last run.
+  const AttemptScope scope{runner_.watcher()};
   if (auto fired = fire_deferred_triggers(); !fired) return std::unexpected(fired.error());
   if (auto checked = check_postponed_constraints(); !checked) return std::unexpected(checked.error());
   for (auto committed = control_.commit(); !committed; committed = control_.commit()) {
     SqlError& error = committed.error();
     if (txn_) return std::unexpected(error);  // the client may mend a deferred constraint
     // Statements have looked up all their new keys, except those with a generated rowid.
-    const bool rowid_is_taken = error.error.code == Code::exists && settings_.options.unique_check == UniqueCheck::at_statement;
+    const bool rowid_is_taken =
+        error.error.code == Code::exists && settings_.options.unique_check == UniqueCheck::at_statement &&
+        passes_over_taken_key(work_.schema()->find_table(error.error.about().table), Strictness::of(settings_.options.is_strict));
     const bool same_numbers = !rowid_is_taken && error.error.cause != Cause::rowid_clash;
     if (rowid_is_taken)
       error = to_sql_error({Code::conflict, "another gateway has used a rowid that this transaction drew", {}, {}});
-    if (!is_retryable(error.error)) return block_.close(), std::unexpected(error);
+    if (!is_retryable(error.error) || !scope.undo()) return block_.close(), std::unexpected(error);
     if (auto restarted = runner_.restart(error, same_numbers); !restarted) return std::unexpected(restarted.error());
     if (auto fired = fire_deferred_triggers(); !fired) return std::unexpected(fired.error());
   }

@@ -298,6 +298,20 @@ TEST_CASE("COPY in, text and CSV") {
   CHECK(talk.sql("SELECT a, b FROM t WHERE a > 3") == "T a:23,b:25\nD 4|x,\"y\"\n\nD 5|NULL\nD 6|\nC SELECT 3\nZ I\n");
 }
 
+TEST_CASE("COPY fires no rule") {
+  Talk talk;
+  REQUIRE(does(talk,
+               "CREATE TABLE log (a int); CREATE TABLE t (a int); CREATE TABLE u (a int);"
+               "CREATE RULE r AS ON INSERT TO t DO ALSO INSERT INTO log VALUES (new.a);"
+               "CREATE RULE r AS ON INSERT TO u DO INSTEAD NOTHING"));
+  for (const std::string table : {"t", "u"}) {
+    CHECK(talk.sql("COPY " + table + " FROM STDIN") == "G\n");
+    CHECK(talk.ask(message('d', "1\n") + message('c')) == "C COPY 1\nZ I\n");
+    CHECK(does(talk, "INSERT INTO " + table + " VALUES (2)"));
+  }
+  CHECK(rows(talk, "SELECT log.a, u.a FROM log, u") == "2|1");
+}
+
 TEST_CASE("under ddb.strict COPY refuses -0, which a column would store as 0") {
   Talk talk;
   talk.sql("SET ddb.strict = on; CREATE TABLE t (a float8)");

@@ -42,6 +42,18 @@ TEST_CASE("EXCLUDE holds for sessions of SQLite's dialect, however they write a 
   CHECK(state_of("(5,10)").empty());
 }
 
+TEST_CASE("SC11: an aggregate that release 0.5.0 lacks takes level 15") {
+  const auto takes_15 = [](const std::string& result) {
+    Talk talk;
+    REQUIRE(does(talk, "CREATE TABLE t (r real, d float8); CREATE VIEW v AS SELECT " + result + " FROM t"));
+    return sql::level_of(*talk.memory.catalog->schema()).number == 15;
+  };
+  CHECK(takes_15("sum(r)"));
+  CHECK(takes_15("sum(r) OVER ()"));
+  CHECK(takes_15("avg(d ORDER BY r)"));
+  CHECK_FALSE(takes_15("sum(d), avg(r)"));
+}
+
 TEST_CASE("SC11: what release 0.4.0 cannot compute takes level 14") {
   const auto takes_14 = [](const std::string& definition) {
     Talk talk;

@@ -179,6 +179,20 @@ std::optional<Fit> best_fit(std::span<const Signature> signatures, std::span<con
   return best;
 }
 
+/// Of a fit that PostgreSQL would not find: false if it takes a leniency that ddb.strict forbids.
+bool is_allowed(const Binder& binder, const Fit& fit, std::span<const Value> given) {
+  const std::string_view name = fit.signature->name;
+  const bool is_arithmetic = name.size() == 1 && std::string_view{"+-*/%^"}.contains(name);
+  for (size_t i = 0; i < given.size(); ++i) {
+    const uint32_t type = given[i].type(), wanted = fit.signature->wanted_at(i);
+    if (is_json(type) && is_json(wanted) && type != wanted)
+      return binder.context.strictness.allows(sql::Leniency::json_for_jsonb);
+    if (is_arithmetic && is_string(type) && !is_string(wanted))
+      return binder.context.strictness.allows(sql::Leniency::text_in_arithmetic);
+  }
+  return true;
+}
+
 Value function_node(Binder& binder, const Fit& fit, std::vector<Value> arguments, size_t offset) {
   const Signature& signature = *fit.signature;
   const bool lacks_multirange = signature.returns.front().second == pseudo::multirange && is_made_range(fit.range);
@@ -206,9 +220,10 @@ Value function_node(Binder& binder, const Fit& fit, std::vector<Value> arguments
 
 Value resolve(Binder& binder, std::string_view name, std::vector<Value> arguments, size_t offset) {
   auto fit = best_fit(signatures_of(name), arguments, false);
+  const bool is_exact = fit.has_value();
   if (!fit) fit = best_fit(sqlite_signatures_of(name), arguments, false);
   if (!fit) fit = best_fit(signatures_of(name), arguments, true);
-  if (!fit) no_such(name, arguments, offset);
+  if (!fit || (!is_exact && !is_allowed(binder, *fit, arguments))) no_such(name, arguments, offset);
   for (const Value& argument : arguments) check_not_of_extension(*fit->signature, argument, binder.context.schema, offset);
   return function_node(binder, *fit, std::move(arguments), offset);
 }
@@ -222,8 +237,9 @@ Value resolve_implied(Binder& binder, std::string_view name, const Operands& arg
 const Signature& convert_for(Binder& binder, std::span<const Signature> candidates, std::vector<Value>& arguments,
                              size_t offset) {
   auto fit = best_fit(candidates, arguments, false);
+  const bool is_exact = fit.has_value();
   if (!fit) fit = best_fit(candidates, arguments, true);
-  if (!fit) no_such(candidates.front().name, arguments, offset);
+  if (!fit || (!is_exact && !is_allowed(binder, *fit, arguments))) no_such(candidates.front().name, arguments, offset);
   for (size_t i = 0; i < arguments.size(); ++i)
     arguments[i] = argument_for(binder, std::move(arguments[i]), fit->signature->wanted_at(i), *fit);
   return *fit->signature;
