@@ -141,7 +141,9 @@ Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> p
           [&](const CloseCommand& command) { return portals.close(command); },
 
           [&](const CreateCommand& command) { return definers.relations.create(command, parameters, alone); },
-          [&](const CreateAsCommand& command) { return definers.relations.create_as(command, parameters, alone); },
+          [&](const CreateAsCommand& command) {
+            return definers.relations.create_as(command, parameters, statement.parameter_types, alone);
+          },
           [&](const ScriptCommand& command) { return definers.relations.run_script(command, alone); },
           [&](const SequenceCommand& command) { return definers.relations.define_sequence(command, alone); },
           [&](const RenameIndexCommand& command) { return definers.relations.rename_index(command, alone); },
@@ -179,6 +181,8 @@ Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> p
 }
 
 Tag Dispatcher::perform_sql(const Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
+  if (statement.unused_parameters > 0)
+    parameters = parameters.first(statement.parameter_types.size() - statement.unused_parameters);
   if (locking.finds_rows_first(statement)) return locking.run(statement, parameters, rows, alone);
   if (statement.written.may_commit && !connection->is_running() && !transaction.in_block()) {
     const bool is_first = alone && !transaction.is_open();
@@ -218,7 +222,7 @@ Tag Dispatcher::run_prepared(const Statement& execute, const ExecuteCommand& com
   if (std::holds_alternative<ExecuteCommand>(statement->command))  // it may be itself
     return refuse("0A000", "EXECUTE does not support variable-result cached plans");
   const std::vector<uint32_t>& types = statement->parameter_types;
-  if (command.values.size() != types.size())
+  if (!statement->takes(command.values.size()))
     return refuse("42601", "wrong number of parameters for prepared statement \"" + command.name + "\"",
                   fmt::format("it has {}, and {} are given", types.size(), command.values.size()));
   const auto schema = schemas.with_temporaries();
@@ -228,7 +232,7 @@ Tag Dispatcher::run_prepared(const Statement& execute, const ExecuteCommand& com
     return type == oid::unknown ? "" : fmt::format("::{}", type_of(type).words);
   };
   std::string values;
-  for (size_t i = 0; i < types.size(); ++i)
+  for (size_t i = 0; i < command.values.size(); ++i)
     values +=
         fmt::format("{}({}){}", i == 0 ? "SELECT " : ", ", command.values[i], types[i] == oid::text ? "" : cast_to(types[i]));
   std::vector<sql::Parameter> parameters;

@@ -298,7 +298,7 @@ void TableChanges::validate(const std::string& name) {
   all.insert(all.end(), declared.foreign_keys.begin(), declared.foreign_keys.end());
   for (const sql::TableDescriptor::Constraint& one : all) {
     if (!sql::same_name(sql::name_within(table, one.name), name)) continue;
-    if (one.valid) return;
+    if (one.valid) break;  // the same statement may have replaced it
     pass("DROP CONSTRAINT " + sql::quote_name(one.name));
     pass("ADD CONSTRAINT " + sql::quote_name(one.name) + " " + sql::with_validity(one.sql, true));
     return;

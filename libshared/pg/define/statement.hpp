@@ -43,6 +43,10 @@ struct Statement {
   Statement(const Statement&) = delete;
   Statement& operator=(const Statement&) = delete;
 
+  bool takes(size_t parameters) const {
+    return parameters <= parameter_types.size() && parameters + unused_parameters >= parameter_types.size();
+  }
+
   const std::string text;  // empty: no statement
   const queries::Written written;
   const Command command;
@@ -50,6 +54,7 @@ struct Statement {
   const sql::StatementKind kind;                   // of sql()
   const std::vector<std::string> table_functions;  // in sql(): see table_functions.hpp
   std::vector<uint32_t> parameter_types;
+  size_t unused_parameters = 0;                         // the last ones, which sql() lacks; a client may leave them out
   std::optional<std::vector<sql::ColumnInfo>> columns;  // as SQLite plans it; empty: it returns none
   std::vector<uint32_t> types;            // of the columns, as the client was told: they stay so; empty: not told yet
   std::shared_ptr<Statement> shown = {};  // of one that calls functions: what it is once they have run

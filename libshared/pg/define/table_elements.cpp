@@ -212,8 +212,10 @@ class ElementWriter {
     const bool as_in_sqlite = column.spelled == "integer" && column.clause("DEFAULT") == nullptr;
     const bool is_dialect = strict_ || !column.rest.empty();  // such as AUTOINCREMENT
     const bool numbered = serial || identity != nullptr;
+    // SQLite numbers a temporary table by its greatest key, and so reuses numbers.
+    const bool draws = is_temporary() && strictness.forbids(sql::Leniency::explicit_key);
     const bool counts =
-        numbers_rows && (numbered || (as_in_sqlite && (is_dialect || strictness.allows(sql::Leniency::integer_key))));
+        numbers_rows && (numbered ? !draws : as_in_sqlite && (is_dialect || strictness.allows(sql::Leniency::integer_key)));
     std::string sequence = options.name;
     if (sequence.empty() && numbered && !is_temporary()) sequence = strict_sequence_name(column.name);
     if (sequence.empty()) sequence = serial && !counts ? serial_sequence_name(column.name) : identity_sequence_name(column.name);

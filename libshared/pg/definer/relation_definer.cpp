@@ -196,7 +196,8 @@ void RelationDefiner::note_at_commit(const OnCommit& action) {
   else execute_own(action.drop);
 }
 
-std::string RelationDefiner::create_as(const CreateAsCommand& command, std::span<const sql::Parameter> parameters, bool alone) {
+std::string RelationDefiner::create_as(const CreateAsCommand& command, std::span<const sql::Parameter> parameters,
+                                       std::span<const uint32_t> parameter_types, bool alone) {
   const bool own = is_own(alone);
   if (command.conditional && with_temporaries()->find_table(command.table) != nullptr)
     return skip(true, "42P07", exists_already("relation", command.table)), "CREATE TABLE AS";
@@ -204,7 +205,7 @@ std::string RelationDefiner::create_as(const CreateAsCommand& command, std::span
   std::string tag = create({.sql = command.definition, .at_commit = command.at_commit},
                            command.insertion.empty() && command.fills ? parameters : parameters.first(0), false);
   if (!command.insertion.empty()) {
-    const auto insertion = must(unplaced(planner().read_filling(command.insertion)));
+    const auto insertion = must(unplaced(planner().read_filling(command.insertion, parameter_types)));
     NoRows none;
     SqlResult<sql::StatementResult> filled;
     const auto fill = [&](uint64_t) {
@@ -486,7 +487,7 @@ std::string RelationDefiner::create_materialized(const MaterializedCommand& comm
   const std::string& name = command.names.front();
   std::string tag = "CREATE MATERIALIZED VIEW";
   if (has_relation(*schema(), name)) return skip(command.conditional, "42P07", exists_already("relation", name)), tag;
-  const std::string made = create_as(command.table, {}, false);
+  const std::string made = create_as(command.table, {}, {}, false);
   note_population(name, command.table.fills);
   execute_own(command.view);
   return command.table.fills ? made : tag;

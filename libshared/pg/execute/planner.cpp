@@ -70,10 +70,10 @@ SqlResult<std::shared_ptr<Statement>> Planner::read_own(std::string_view text) {
   return read(std::move(reading));
 }
 
-SqlResult<std::shared_ptr<Statement>> Planner::read_filling(std::string_view text) {
+SqlResult<std::shared_ptr<Statement>> Planner::read_filling(std::string_view text, std::span<const uint32_t> parameter_types) {
   if (auto known = look_for(text); !known) return std::unexpected(known.error());
   const auto schema = schema_for(text);
-  Reading reading = reading_of(*schema, text);
+  Reading reading = reading_of(*schema, text, parameter_types);
   reading.rights = {};
   auto made = read(std::move(reading));
   if (made && (*made)->written.minds_locks && !state_.settings.strictness().allows(sql::Leniency::awaited_lock))
@@ -167,8 +167,9 @@ SqlResult<std::shared_ptr<Statement>> Planner::read_explained_execute(std::strin
   return statement;
 }
 
-SqlResult<std::shared_ptr<Statement>> Planner::inner_query(const std::string& query, size_t offset) {
-  auto made = read(query);
+SqlResult<std::shared_ptr<Statement>> Planner::inner_query(const std::string& query, size_t offset,
+                                                           std::span<const uint32_t> parameter_types) {
+  auto made = read(query, parameter_types);
   if (!made && made.error().position) made.error().position->offset += offset;
   if (!made) return made;
   if ((*made)->written.minds_locks)
@@ -183,6 +184,14 @@ SqlResult<void> Planner::describe(Statement& statement) {
     if (sql::equal_nocase(show->name, "all"))
       statement.columns = {{"name", "text"}, {"setting", "text"}, {"description", "text"}};
     else statement.columns = {{shown_setting(state_.settings, show->name), "text"}};
+  }
+  if (const auto* declare = std::get_if<DeclareCommand>(&statement.command); declare != nullptr && declare->query.contains('$')) {
+    const auto query = inner_query(declare->query, statement.text.size() - declare->query.size(), statement.parameter_types);
+    if (!query) return std::unexpected(query.error());
+    (*query)->parameter_types = statement.parameter_types;
+    if (auto described = describe(**query); !described) return described;
+    statement.parameter_types = (*query)->parameter_types;
+    statement.unused_parameters = (*query)->unused_parameters;
   }
   const bool has_plan = (statement.kind >= StatementKind::select && statement.kind <= StatementKind::erase) ||
                         statement.kind == StatementKind::explain || statement.kind == StatementKind::pragma;
@@ -220,10 +229,13 @@ SqlResult<void> Planner::describe(Statement& statement) {
   // Parts of WITH that change rows were left out, with their parameters, or these have other numbers.
   statement.parameter_types.resize(sql == statement.sql() ? description->parameters.size()
                                                           : sql::parameter_names(sql::parse_statement(statement.sql())).size());
-  for (const auto& [number, type] : statement.written.parameters) {
-    if (number <= statement.parameter_types.size() && statement.parameter_types[number - 1] == oid::unknown)
-      statement.parameter_types[number - 1] = type;
-  }
+  // The translation drops what it does not need, such as an argument that a function ignores.
+  const auto& typed = statement.written.parameters;
+  const size_t used = statement.parameter_types.size();
+  statement.parameter_types.resize(std::max(used, typed.empty() ? 0 : typed.rbegin()->first));
+  statement.unused_parameters = statement.parameter_types.size() - used;
+  for (const auto& [number, type] : typed)
+    if (statement.parameter_types[number - 1] == oid::unknown) statement.parameter_types[number - 1] = type;
   return {};
 }
 

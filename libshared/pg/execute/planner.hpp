@@ -27,7 +27,7 @@ class Planner {
   /// Reads a statement that ddb has written itself, to which ddb.strict does not apply.
   SqlResult<std::shared_ptr<Statement>> read_own(std::string_view text);
   /// Reads the INSERT that fills a table from a client's query. ddb.strict applies, but the table's schema needs no USAGE.
-  SqlResult<std::shared_ptr<Statement>> read_filling(std::string_view text);
+  SqlResult<std::shared_ptr<Statement>> read_filling(std::string_view text, std::span<const uint32_t> parameter_types = {});
   /// Learns of a definition that another gateway has just committed, if the text may concern it.
   /// It includes follow_renames().
   SqlResult<void> look_for(std::string_view text);
@@ -40,7 +40,8 @@ class Planner {
   /// A client's query or change for the present schema. 40001: it was described, and returns other columns now.
   SqlResult<std::shared_ptr<Statement>> read_again(const Statement& statement);
   /// The query of DECLARE or COPY. It begins at `offset` of the whole statement, where its errors have their place.
-  SqlResult<std::shared_ptr<Statement>> inner_query(const std::string& query, size_t offset);
+  SqlResult<std::shared_ptr<Statement>> inner_query(const std::string& query, size_t offset,
+                                                    std::span<const uint32_t> parameter_types = {});
   /// Fills in its columns and parameter types.
   SqlResult<void> describe(Statement& statement);
   /// 25P02 (TB3), 25006 in a transaction that only reads, 0A000.

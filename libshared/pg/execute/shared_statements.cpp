@@ -35,7 +35,7 @@ std::shared_ptr<Statement> SharedStatements::make(const ParameterizedStatement& 
   if (!made || !made->is_sql() || !planner_.describe(*made)) return nullptr;
   const auto is_whole = [](uint32_t type) { return type == oid::int4 || type == oid::int8; };
   const bool whole = made->parameter_types.size() == one.numbers.size() && std::ranges::all_of(made->parameter_types, is_whole);
-  return whole ? std::move(made) : nullptr;
+  return whole && made->unused_parameters == 0 ? std::move(made) : nullptr;
 }
 
 SqlResult<void> SharedStatements::catch_up(std::string_view text) {

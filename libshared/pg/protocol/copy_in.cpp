@@ -22,9 +22,10 @@ namespace ddb::pg {
 
 namespace {
 
-constexpr size_t batch_values = 1000;    // of one INSERT: its plan is kept
+constexpr size_t batch_values = 1000;  // of one INSERT: its plan is kept
 constexpr size_t batch_rows_max = 200;
-constexpr uint64_t freeze_batches = 10;  // of one transaction, with FREEZE: so few that the session can do it again after a conflict
+constexpr uint64_t freeze_batches =
+    10;  // of one transaction, with FREEZE: so few that the session can do it again after a conflict
 constexpr uint64_t checked_rows_max = 10'000;  // whose keys are looked up, and locked (K5), though the commit follows at once
 
 /// The table's columns that COPY names, or all that can be given.
@@ -32,7 +33,8 @@ SqlResult<std::vector<const sql::Column*>> copied_columns(const sql::Table& tabl
   std::vector<const sql::Column*> out;
   for (const auto& name : names) {
     const sql::Column* column = table.find_column(name);
-    if (column == nullptr) return refuse("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", name, table.name));
+    if (column == nullptr)
+      return refuse("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", name, table.name));
     out.push_back(column);
   }
   if (!names.empty()) return out;
@@ -45,7 +47,8 @@ SqlResult<std::vector<const sql::Column*>> copied_columns(const sql::Table& tabl
 std::string insert_text(const std::string& table, const std::vector<std::string>& columns, size_t rows) {
   std::string out = "INSERT INTO " + sql::quote_name(table) + " (";
   for (size_t i = 0; i < columns.size(); ++i) out += (i == 0 ? "" : ", ") + sql::quote_name(columns[i]);
-  if (rows == 0) return fmt::format("{}) SELECT {} WHERE 0", out, fmt::join(std::vector<std::string_view>(columns.size(), "NULL"), ", "));
+  if (rows == 0)
+    return fmt::format("{}) SELECT {} WHERE 0", out, fmt::join(std::vector<std::string_view>(columns.size(), "NULL"), ", "));
   out += ") VALUES ";
   for (size_t row = 0; row < rows; ++row) {
     for (size_t i = 0; i < columns.size(); ++i) out += i > 0 ? ",?" : row > 0 ? ",(?" : "(?";
@@ -58,10 +61,15 @@ std::string insert_text(const std::string& table, const std::vector<std::string>
 
 /// The table, or one with the columns of a view that has a trigger.
 SqlResult<sql::Table> CopyIn::target_of(const CopyCommand& command, const sql::Schema& schema) {
-  if (find_query(schema, command.table) != nullptr) return refuse("42809", "cannot copy to materialized view \"" + command.table + "\"");
+  if (find_query(schema, command.table) != nullptr)
+    return refuse("42809", "cannot copy to materialized view \"" + command.table + "\"");
   if (const sql::Table* const table = schema.find_table(command.table)) return *table;
   if (schema.find_view(command.table) == nullptr) return refuse("42P01", "relation \"" + command.table + "\" does not exist");
-  if (std::ranges::none_of(schema.triggers_of(command.table), [](const sql::Trigger* one) { return trigger_command(*one).has_value(); }))
+  const auto takes_rows = [](const sql::Trigger* one) {
+    const auto trigger = trigger_command(*one);
+    return trigger && trigger->timing == "INSTEAD OF" && std::ranges::count(trigger->events, "INSERT") > 0;
+  };
+  if (std::ranges::none_of(schema.triggers_of(command.table), takes_rows))
     return refuse("42809", "cannot copy to view \"" + command.table + "\"", "give it a trigger INSTEAD OF INSERT");
   const Reading reading = planner_.reading_of(schema);
   return define::caught([&] { return define::shape_of(define::Text{reading}, "TABLE " + bound_name(schema, command.table)); });
@@ -100,7 +108,8 @@ SqlResult<void> CopyIn::begin(const Statement& statement, const CopyCommand& com
   for (const sql::Column* column : *columns) {
     copy_->columns.push_back(column->name);
     copy_->types.push_back(command.binary ? declared_type(column->type).oid : checked_type(declaration_of(*table, *column)));
-    copy_->declared.push_back(copy_->types.back() == oid::unknown ? DeclaredType{} : declared_type(declaration_of(*table, *column)));
+    copy_->declared.push_back(copy_->types.back() == oid::unknown ? DeclaredType{}
+                                                                  : declared_type(declaration_of(*table, *column)));
     const uint32_t type = copy_->types.back(), element = type_of(type).element, scalar = element != oid::unknown ? element : type;
     const bool needs_check = is_enumeration(scalar) || is_composite(scalar) || (element != oid::unknown && sql::is_typed(*table));
     copy_->checks.push_back(needs_check ? sql::conversion_to(column->type, schema.get()) : sql::Conversion{});
@@ -114,7 +123,8 @@ SqlResult<void> CopyIn::begin(const Statement& statement, const CopyCommand& com
     if (is_key && !may_be_filled) copy_->serial_key = copy_->filled.size();
     copy_->filled.push_back(!is_key && !may_be_filled && column->not_null && column->default_sql.empty());
   }
-  copy_->has_triggers = std::ranges::any_of(schema->triggers, [](const auto& entry) { return trigger_command(entry.second).has_value(); });
+  copy_->has_triggers =
+      std::ranges::any_of(schema->triggers, [](const auto& entry) { return trigger_command(entry.second).has_value(); });
   copy_->batch_rows = std::clamp<size_t>(batch_values / std::max<size_t>(columns->size(), 1), 1, batch_rows_max);
   put_copy_response(output_.bytes(), 'G', columns->size(), command.binary ? Format::binary : Format::text);
   output_.flush();
@@ -122,8 +132,9 @@ SqlResult<void> CopyIn::begin(const Statement& statement, const CopyCommand& com
 }
 
 bool CopyIn::expects(const Message& message) {
-  return std::holds_alternative<CopyData>(message) || std::holds_alternative<CopyDone>(message) || std::holds_alternative<CopyFail>(message) ||
-         std::holds_alternative<Flush>(message) || std::holds_alternative<Sync>(message);
+  return std::holds_alternative<CopyData>(message) || std::holds_alternative<CopyDone>(message) ||
+         std::holds_alternative<CopyFail>(message) || std::holds_alternative<Flush>(message) ||
+         std::holds_alternative<Sync>(message);
 }
 
 std::optional<Tag> CopyIn::take(const Message& message) {
@@ -134,7 +145,8 @@ std::optional<Tag> CopyIn::take(const Message& message) {
     if (!taken) return end(taken);
   }
   if (std::holds_alternative<CopyDone>(message)) return end(finish());
-  if (const auto* given_up = std::get_if<CopyFail>(&message)) return end(refuse("57014", "COPY from stdin failed: " + given_up->reason));
+  if (const auto* given_up = std::get_if<CopyFail>(&message))
+    return end(refuse("57014", "COPY from stdin failed: " + given_up->reason));
   if (!expects(message)) return end(refuse("08P01", "unexpected message during COPY from stdin"));
   return std::nullopt;
 }
@@ -166,8 +178,10 @@ SqlResult<void> CopyIn::copy_rows() {
     if (!*row) return {};
     const CopyRow fields = **row;
     const size_t width = copy.columns.size();
-    if (fields.size() < width) return at_line(refuse("22P04", "missing data for column \"" + copy.columns[fields.size()] + "\"").error());
-    if (fields.size() > width) return at_line(refuse(SqlState::bad_copy_file_format, "extra data after last expected column").error());
+    if (fields.size() < width)
+      return at_line(refuse("22P04", "missing data for column \"" + copy.columns[fields.size()] + "\"").error());
+    if (fields.size() > width)
+      return at_line(refuse(SqlState::bad_copy_file_format, "extra data after last expected column").error());
     const auto passes = copy.filter ? passes_filter(fields) : true;
     if (!passes) return at_line(passes.error());
     for (size_t i = 0; i < width; ++i) {
@@ -178,9 +192,10 @@ SqlResult<void> CopyIn::copy_rows() {
         return at_line(refuse("23502", "NOT NULL constraint failed: " + copy.command.table + "." + copy.columns[i]).error());
       if (!fields[i]) continue;
       const Format format = copy.command.binary ? Format::binary : Format::text;
-      auto value = copy.declared[i].exact ? take_digits(*fields[i], format)
+      auto value = copy.declared[i].exact                              ? take_digits(*fields[i], format)
                    : copy.command.binary && has_records(copy.types[i]) ? take_records(*fields[i], copy.types[i], *copy.schema)
-                   : copy.types[i] == oid::interval ? take_fitted(*fields[i], copy.declared[i], format, state_.settings.zone()) : take_value(*fields[i], copy.types[i], format, state_.settings.zone());
+                   : copy.types[i] == oid::interval ? take_fitted(*fields[i], copy.declared[i], format, state_.settings.zone())
+                                                    : take_value(*fields[i], copy.types[i], format, state_.settings.zone());
       if (value && copy.types[i] == oid::name && name_of_text(*fields[i]) != *fields[i] &&
           !strictness.allows(sql::Leniency::long_name))
         value = name_of_text(*fields[i]);
@@ -207,7 +222,8 @@ SqlResult<void> CopyIn::insert_copied(bool is_last) {
   const auto next = copy.has_triggers && !is_last && !copy.command.freeze ? sql::NextPart::batch : sql::NextPart::none;
   if (auto minded = switches_.any() ? switches_.mind(copy.command.table) : SqlResult<void>{}; !minded) return minded;
   NoRows none;
-  if (copy.insert.empty() || copy.waiting != copy.batch_rows) copy.insert = insert_text(copy.command.table, copy.columns, copy.waiting);
+  if (copy.insert.empty() || copy.waiting != copy.batch_rows)
+    copy.insert = insert_text(copy.command.table, copy.columns, copy.waiting);
   auto inserted = executor_.execute_change(copy.insert, copy.values, none, {.next_part = next, .skips_rules = true});
   if (!inserted) {
     inserted.error().position.reset();
@@ -239,7 +255,8 @@ SqlResult<void> CopyIn::finish() {
 Tag CopyIn::end(const SqlResult<void>& done) {
   const auto copy = std::move(copy_);
   if (state_.surroundings.statements != nullptr) {
-    const gateway::Ending ending{monitor_.last_statement(), copy->rows, done ? std::string_view{} : std::string_view{done.error().sqlstate}};
+    const gateway::Ending ending{monitor_.last_statement(), copy->rows,
+                                 done ? std::string_view{} : std::string_view{done.error().sqlstate}};
     state_.surroundings.statements->add(monitor_.account(), ending, net::Loop::now() - copy->began);
   }
   return done ? Tag{fmt::format("COPY {}", copy->rows)} : std::unexpected(done.error());

@@ -38,7 +38,7 @@ SqlResult<std::vector<sql::Parameter>> parameters_of(const Bind& message, const 
     if (!message.values[i]) continue;
     const auto& formats = message.parameter_formats;
     const Format format = formats.empty() ? Format::text : formats.size() == 1 ? formats[0] : formats[i];
-    const bool exact = types[i] == oid::numeric && statement.written.parameters.contains(i + 1);
+    const bool exact = types[i] == oid::numeric && (!statement.is_sql() || statement.written.parameters.contains(i + 1));
     auto value = exact ? take_digits(*message.values[i], format)
                  : format == Format::binary && has_records(types[i])
                      ? take_records(*message.values[i], types[i], *state.environment.whole_schema())
@@ -69,7 +69,7 @@ SqlResult<void> ExtendedQuery::bind(Bind& message) {
     return refuse("42P03", "cursor \"" + message.portal + "\" already exists");
   }
   const auto& types = statement.parameter_types;
-  if (message.values.size() != types.size()) {
+  if (!statement.takes(message.values.size())) {
     return refuse("08P01", fmt::format("bind message supplies {} parameters, but prepared statement \"{}\" requires {}",
                                        message.values.size(), message.statement, types.size()));
   }

@@ -94,7 +94,8 @@ SqlResult<void> Portals::hold_before(const Statement& statement) {
 Tag Portals::declare(const Statement& declaration, const DeclareCommand& command, std::span<const sql::Parameter> parameters) {
   if (!transaction_.in_block() && !command.hold) return refuse("25P01", "DECLARE CURSOR can only be used in transaction blocks");
   if (portals_.contains(command.cursor)) return refuse("42P03", "cursor \"" + command.cursor + "\" already exists");
-  const auto query = must(planner_.inner_query(command.query, declaration.text.size() - command.query.size()));
+  const auto query =
+      must(planner_.inner_query(command.query, declaration.text.size() - command.query.size(), declaration.parameter_types));
   must(use_leniencies(*query, parameters, state_.settings, output_));
   const bool locks = query->locks() && transaction_.is_open();
   const auto described = [&](const Statement& read) {
@@ -108,7 +109,7 @@ Tag Portals::declare(const Statement& declaration, const DeclareCommand& command
   const auto schema = state_.environment.whole_schema();
   if (auto keyed = queries::KeyedQuery::of(command.query, *schema, planner_.reading_of(*schema).path);
       keyed.key_size > 0 && !command.hold) {
-    made.cursor->keyed = described(*must(define::unplaced(planner_.inner_query(keyed.text, 0))));
+    made.cursor->keyed = described(*must(define::unplaced(planner_.inner_query(keyed.text, 0, declaration.parameter_types))));
     made.cursor->table = std::move(keyed.table), made.cursor->key_size = keyed.key_size;
   }
   if (command.hold) must(hold_rows(made));

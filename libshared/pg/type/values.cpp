@@ -204,18 +204,21 @@ SqlResult<Value> array_of_type(std::string_view text, uint32_t element, const Zo
   const bool as_written = element == oid::text || element == oid::varchar || element == oid::name || element == oid::bpchar;
   if (as_written || !plain.starts_with('{') || holds_arrays(plain)) return plain;
   return written_by(array_text, with_each(array_of(plain), [&](const std::string& one) -> SqlResult<std::string> {
-    if (const auto number = element == oid::numeric ? Decimal::of(one) : std::nullopt) return number->text();  // with the zeros at its end
-    const auto value = take_text(one, element, zone);
-    if (!value) return std::unexpected(value.error());
-    return text_of_value(element, codec::to_view(*value));  // equal arrays are equal texts
-  }));
+                      if (const auto number = element == oid::numeric ? Decimal::of(one) : std::nullopt)
+                        return number->text();  // with the zeros at its end
+                      const auto value = take_text(one, element, zone);
+                      if (!value) return std::unexpected(value.error());
+                      return text_of_value(element, codec::to_view(*value));  // equal arrays are equal texts
+                    }));
 }
 
 SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zone) try {
   if (auto checked = check_utf8(text); !checked) return std::unexpected(checked.error());
   if (is_integer(type)) return integer_of(text, type);
   if (is_search(type)) return search_text(text, type);
-  const auto valid = [&](std::optional<std::string> read, uint32_t as) { return read ? SqlResult<Value>{*std::move(read)} : invalid(as, text); };
+  const auto valid = [&](std::optional<std::string> read, uint32_t as) {
+    return read ? SqlResult<Value>{*std::move(read)} : invalid(as, text);
+  };
   if (is_bits(type)) return bits_of(text);
   if (is_geometric(type)) return written_by(&Shape::text, Shape::of(text, type));
   switch (type) {
@@ -234,6 +237,7 @@ SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zon
     case oid::float8: return real_of(text, type);
     case oid::numeric: return numeric_of(text);
     case oid::boolean: return boolean_of(text);
+    case oid::character: return char_text(char_number(text));
     case oid::bytea: {
       auto bytes = bytea_of(text);
       if (!bytes) return std::unexpected(bytes.error());
@@ -255,7 +259,8 @@ SqlResult<Value> take_text(std::string_view text, uint32_t type, const Zone& zon
     default: break;
   }
   if (is_range(type)) return written_by([](const Range& range) { return range.text(); }, Range::of(text, type, zone));
-  if (is_multirange(type)) return written_by([](const Multirange& all) { return all.text(); }, Multirange::of(text, range_of_multirange(type), zone));
+  if (is_multirange(type))
+    return written_by([](const Multirange& all) { return all.text(); }, Multirange::of(text, range_of_multirange(type), zone));
   // Releases have stored ragged arrays, whose rows and dumps must stay readable.
   if (lacks_braces(text, type)) return std::unexpected(check_braces(text, type).error());
   return type_of(type).element == oid::unknown ? std::string{text} : array_of_type(text, type_of(type).element, zone);
@@ -278,9 +283,10 @@ SqlResult<Value> take_binary(BytesView bytes, uint32_t type) {
   if (is_bits(type)) return unpacked_bits(bytes);
   if (is_geometric(type)) return written_by(&Shape::text, Shape::of_bytes(bytes, type));
   const Type& known = type_of(type);
-  const bool sized = is_integer(type) || type == oid::money || type == oid::float4 || type == oid::float8 || type == oid::boolean || type == oid::date ||
-                     type == oid::time || type == oid::timestamp || type == oid::timestamptz || type == oid::interval || type == oid::tid ||
-                     type == oid::timetz || type == oid::character;
+  const bool sized = is_integer(type) || type == oid::money || type == oid::float4 || type == oid::float8 ||
+                     type == oid::boolean || type == oid::date || type == oid::time || type == oid::timestamp ||
+                     type == oid::timestamptz || type == oid::interval || type == oid::tid || type == oid::timetz ||
+                     type == oid::character;
   if (sized && bytes.size() != static_cast<size_t>(known.size)) {
     return refuse("22P03", fmt::format("incorrect binary data format: {} bytes of type {}", bytes.size(), known.words));
   }
@@ -384,7 +390,8 @@ std::optional<double> real_in(const ValueView& value) {
 
 bool fits_type(int64_t number, uint32_t type) {
   if (type == oid::int4) return std::in_range<int32_t>(number);
-  return type == oid::int8 || (type == oid::oid || type == oid::xid ? std::in_range<uint32_t>(number) : std::in_range<int16_t>(number));
+  return type == oid::int8 ||
+         (type == oid::oid || type == oid::xid ? std::in_range<uint32_t>(number) : std::in_range<int16_t>(number));
 }
 
 template <typename Real>
@@ -468,8 +475,10 @@ SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value, st
     return out_of_range(type, std::to_string(*integer), "declare the column bigint, or ask for the text format");
   }
   if (const auto real = !is_real(type) ? std::nullopt : text == "NaN" ? std::numeric_limits<double>::quiet_NaN() : real_in(value))
-    return put(std::optional{type == oid::float8 ? std::bit_cast<uint64_t>(*real) : std::bit_cast<uint32_t>(static_cast<float>(*real))});
-  if (is_moment(type) && (text == "infinity" || text == "-infinity")) return put(std::optional{infinite_bits(type) + (text.starts_with('-') ? 1 : 0)});
+    return put(
+        std::optional{type == oid::float8 ? std::bit_cast<uint64_t>(*real) : std::bit_cast<uint32_t>(static_cast<float>(*real))});
+  if (is_moment(type) && (text == "infinity" || text == "-infinity"))
+    return put(std::optional{infinite_bits(type) + (text.starts_with('-') ? 1 : 0)});
   if (is_composite(type) || (type == oid::record && (!parts.empty() || text == "()"))) return put_record(out, text, parts);
   if (is_range(type) || is_multirange(type)) return put_ranges(out, type, text);
   if (is_bits(type) && stored != nullptr) return put(std::optional{packed_bits(text)});
@@ -478,7 +487,8 @@ SqlResult<void> put_binary(Bytes& out, uint32_t type, const ValueView& value, st
     const auto bytes = search_bytes(text, type);
     return bytes ? put(bytes) : std::unexpected(bytes.error());
   }
-  if (const auto* const blob = std::get_if<BlobView>(&value); blob != nullptr && type == oid::bytea) return put(std::optional{blob->bytes});
+  if (const auto* const blob = std::get_if<BlobView>(&value); blob != nullptr && type == oid::bytea)
+    return put(std::optional{blob->bytes});
   switch (type) {
     case oid::boolean: return put(as_integer(value) ? std::optional{*as_integer(value) != 0} : std::nullopt);
     case oid::character: return put(std::optional{char_number(text_of_value(type, value))});
@@ -526,7 +536,8 @@ SqlResult<Value> take_value(BytesView bytes, uint32_t type, Format format, const
 }
 
 SqlResult<void> check_braces(std::string_view text, uint32_t type) {
-  if (type_of(type).element == oid::unknown || (!lacks_braces(text, type) && (type == oid::box_array || !is_ragged(text)))) return {};
+  if (type_of(type).element == oid::unknown || (!lacks_braces(text, type) && (type == oid::box_array || !is_ragged(text))))
+    return {};
   return refuse("22P02", fmt::format("malformed array literal: \"{}\"", text));
 }
 
@@ -541,7 +552,10 @@ SqlResult<Value> take_interval(std::string_view text, int32_t modifier, const St
 SqlResult<Value> take_digits(BytesView bytes, Format format) {
   const auto text = format == Format::text ? std::optional{std::string{trimmed(bytes)}} : numeric_text(bytes);
   if (const auto number = text ? Decimal::of(*text) : std::nullopt) return number->text();
-  return take_value(bytes, oid::numeric, format);
+  auto value = take_value(bytes, oid::numeric, format);
+  const double* const real = value ? std::get_if<double>(&*value) : nullptr;
+  if (real != nullptr && std::isinf(*real)) return std::string{infinity_text(*real)};
+  return value;
 }
 
 size_t invalid_utf8(std::string_view text) {

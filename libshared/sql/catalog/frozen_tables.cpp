@@ -27,15 +27,17 @@ bool outlasts(const Table& was, const Schema& before, const Schema& after) {
          std::ranges::equal(before.triggers_of(was.name), after.triggers_of(was.name), same);
 }
 
-/// Adds the tables whose writers could violate a constraint that `is` has gained. They cannot write a new column.
+/// Adds the tables whose writers could violate a constraint that `is` has gained. They leave a new column as older rows have it.
 void add_constrained(const Table& was, const Table& is, const Schema& before, std::set<uint64_t>& tables) {
   const auto is_old = [&](const std::string& column) { return was.find_column(column) != nullptr; };
   const auto is_new_among = [](const auto& earlier, const TableDescriptor::Constraint& one) {
     return one.valid && std::ranges::count(earlier, one.sql, &TableDescriptor::Constraint::sql) == 0;
   };
-  for (const Column& column : was.columns)
-    if (const Column* const now = is.column(column.id); now != nullptr && now->not_null && !column.not_null)
-      tables.insert(was.id);
+  for (const Column& now : is.columns) {
+    const Column* const earlier = was.column(now.id);
+    const bool may_get_null = earlier != nullptr ? !earlier->not_null : now.missing.empty();
+    if (now.not_null && may_get_null) tables.insert(was.id);
+  }
   for (const auto& check : descriptor_of(is).checks)
     if (is_new_among(descriptor_of(was).checks, check) && std::ranges::any_of(check.names, is_old)) tables.insert(was.id);
   for (const auto& key : descriptor_of(is).foreign_keys) {

@@ -30,6 +30,8 @@ constexpr std::array<LeniencyRow, leniency_count> leniency_rows{{
      "A text is stored in a column of another type without a cast, as are a boolean as a number and an integer as a boolean."},
     {Leniency::json_for_jsonb, "json_for_jsonb", "Functions and operators take json for jsonb, and jsonb for json."},
     {Leniency::json_key_as_path, "json_key_as_path", "A JSON key that begins with $ is read as a path if the object lacks it."},
+    {Leniency::parameter_type, "parameter_type",
+     "A parameter without a type is an amount if it is subtracted from a time, and a position in substring()."},
     {Leniency::misplaced_collation, "misplaced_collation",
      "A type without collations takes COLLATE, and the first of two explicit collations counts."},
     {Leniency::ragged_array, "ragged_array", "The literal of a ragged array is accepted."},

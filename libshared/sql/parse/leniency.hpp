@@ -31,6 +31,7 @@ enum class Leniency : uint8_t {
   assigned_type,
   json_for_jsonb,
   json_key_as_path,
+  parameter_type,
   misplaced_collation,
   ragged_array,
   null_in_domain,

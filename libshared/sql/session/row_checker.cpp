@@ -8,6 +8,7 @@
 #include "sql/change/add_primary_key.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/partition_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/session/integrity.hpp"
 
@@ -54,6 +55,11 @@ std::vector<std::string> parent_terms(const TableDescriptor::ForeignKey& key, co
     for (size_t i = 0; i < key.parent_columns.size(); ++i)
       if (same_name(key.parent_columns[i], column)) terms[i] = term;
   };
+  for (const Index& index : parent.indexes)
+    for (const KeyColumn& part : index.columns)
+      if (const Column* const column = parent.column(part.column);
+          column != nullptr && index.unique && !key.parent_columns.empty() && part.equality() == Collation::of_type)
+        take(column->name, quote_name(column->name) + collate_clause(part));
   for (const KeyColumn& part : parent.primary_key)
     take(parent.column(part.column)->name, quote_name(parent.column(part.column)->name) + collate_clause(part));
   for (const PostponedWork& work : postponed.all()) {
@@ -69,7 +75,8 @@ std::vector<std::string> parent_terms(const TableDescriptor::ForeignKey& key, co
 /// Empty: it is another constraint, or the key does not fit its parent, which its definition will report.
 std::string orphans_query(const AlterTable& added, const Schema& schema, const PostponedList& postponed) {
   const Table* const child = added.change == AlterTable::Change::add_foreign_key ? schema.find_table(added.table) : nullptr;
-  if (child == nullptr) return {};
+  // The key of a partition holds for only some rows, under a condition that its text lacks.
+  if (child == nullptr || added.name.ends_with(partial_key_suffix)) return {};
   const TableDescriptor::ForeignKey key = decode_foreign_key(added.text);
   const bool waits = postponed.concerns(child->name) || postponed.concerns(key.parent);
   const Table* const parent = key.valid && waits ? schema.find_table(key.parent) : nullptr;

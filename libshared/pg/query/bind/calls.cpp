@@ -239,7 +239,10 @@ std::optional<Value> special_call(Binder& binder, std::string_view name, std::ve
     first = convert(binder, std::move(first), oid::timestamptz);
   // Programs that were written for ddb's first releases count on numbers here.
   for (size_t i = 1; name == "substring" && i < given.size(); ++i)
-    if (given[i].form == Form::parameter && given[i].type() == oid::unknown && (i == 1 || is_integer(given[1].type())))
+    if (given[i].form == Form::parameter && given[i].type() == oid::unknown &&
+        (is_integer(given[i == 1 ? given.size() - 1 : 1].type()) ||
+         (i == 1 && (first.type() == oid::bytea || is_bits(first.type()) ||
+                     binder.context.strictness.allows(sql::Leniency::parameter_type)))))
       given[i] = convert(binder, std::move(given[i]), oid::int4);
   if (!signatures_of(name).empty() && (given.size() != 1 || (name != "timestamp" && name != "timestamptz"))) return std::nullopt;
   if (auto converted = given.size() == 1 ? input_or_output_call(binder, name, first) : std::nullopt) return converted;

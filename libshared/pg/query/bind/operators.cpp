@@ -65,8 +65,9 @@ Value record_image(Binder& binder, const Value& record, bool is_ordered) {
 /// Gives parameters and literals the types that releases have given them.
 void type_leniently(Binder& binder, std::string_view symbol, Value& left, Value& right) {
   // ddb-pg(7) promises these types for a parameter, where PostgreSQL takes the other side's or finds several.
-  const bool is_lenient = symbol == "+" || (symbol == "-" && !binder.context.strict);
-  if (is_lenient && right.form == Form::parameter && right.type() == oid::unknown && is_time(left.type()))
+  if (right.form == Form::parameter && right.type() == oid::unknown && is_time(left.type()) &&
+      (symbol == "+" ||
+       (symbol == "-" && (left.type() == oid::interval || binder.context.strictness.allows(sql::Leniency::parameter_type)))))
     right = convert(binder, std::move(right), left.type() == oid::date ? oid::int4 : oid::interval);
   // PostgreSQL finds these literals malformed. Releases have taken them.
   for (const auto& [array, item] : {std::pair{&left, &right}, std::pair{&right, &left}})

@@ -1,0 +1,49 @@
+// A parameter means what a constant of its type would. The answers are PostgreSQL 15's.
+#include <doctest/doctest.h>
+
+#include <string>
+#include <vector>
+
+#include "pg/type/types.hpp"
+#include "unit/pg/talk.hpp"
+
+using namespace ddb;
+using namespace ddb::pg;
+
+namespace {
+
+std::string run_with(Talk& talk, std::string_view sql, const std::vector<uint32_t>& types, const Texts& values) {
+  return talk.ask(parse("", sql, types) + bound("", "", values) + execute("") + sync_point());
+}
+
+}  // namespace
+
+TEST_CASE("the query of a cursor or of a new table has the types of its parameters") {
+  Talk talk;
+  const std::vector<uint32_t> types{oid::int4, oid::int4, oid::numeric};
+  REQUIRE(does(talk, "CREATE TABLE t (n numeric); INSERT INTO t VALUES (9.50), (10.5); BEGIN"));
+  CHECK(run_with(talk, "DECLARE c CURSOR FOR SELECT $1 / $2, $3 FROM t WHERE n > $3", types, {"7", "2", "10.0"})
+            .contains("C DECLARE"));
+  CHECK(rows(talk, "FETCH ALL FROM c") == "3|10.0");
+  CHECK(run_with(talk, "DECLARE d CURSOR FOR SELECT n FROM t WHERE n < $1", {}, {"10"}).contains("C DECLARE"));
+  CHECK(rows(talk, "FETCH ALL FROM d") == "9.50");
+  CHECK(run_with(talk, "CREATE TABLE u AS SELECT $1 / $2 AS q, $3 AS n", types, {"7", "2", "1.10"}).contains("C SELECT 1"));
+  CHECK(rows(talk, "TABLE u") == "3|1.10");
+}
+
+TEST_CASE("a statement takes a parameter that its translation does not need") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE FUNCTION fixed(text) RETURNS int LANGUAGE sql AS 'SELECT 77'"));
+  CHECK(run_with(talk, "SELECT fixed($1)", {}, {"a"}).contains("D 77"));
+  CHECK(run_with(talk, "SELECT $1", {oid::int4, oid::int4}, {"1", "2"}).contains("D 1"));
+  CHECK(run_with(talk, "SELECT $1", {oid::int4, oid::int4}, {"1", "2", "3"}).contains("E 08P01"));
+  REQUIRE(does(talk, "PREPARE p AS SELECT fixed($1)"));
+  CHECK(rows(talk, "EXECUTE p ('a')") == "77");
+}
+
+TEST_CASE("a parameter is read as a literal of its type is") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TABLE t (n numeric UNIQUE); INSERT INTO t VALUES ('Infinity')"));
+  CHECK(run_with(talk, "INSERT INTO t VALUES ($1)", {}, {"inf"}).contains("E 23505"));
+  CHECK(run_with(talk, "SELECT $1::\"char\"", {}, {"\\101"}).contains("D A"));
+}
