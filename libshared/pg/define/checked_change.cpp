@@ -5,11 +5,14 @@
 #include <algorithm>
 #include <vector>
 
+#include "base/rule.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition_table.hpp"
 #include "pg/type/list_text.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/access/harmless_conditions.hpp"
 #include "sql/parse/assignments.hpp"
+#include "sql/parse/function_traits.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -135,7 +138,7 @@ std::string arbiter_condition(const sql::ParsedStatement& s, const sql::UpsertCl
 std::string partition_path(const sql::ParsedStatement& s, const sql::Schema& schema, const sql::Table& table,
                            const Partition& partition, sql::ViewPaths& paths) {
   const bool has_policies = sql::RowSecurity::of(schema, partition.name).enabled;
-  if (!has_policies && (!schema.access || partition.id >= temporary_ids)) return {};
+  if (!has_policies && (!DDB_KEEPS("SE9.partition") || !schema.access || partition.id >= temporary_ids)) return {};
   const sql::ViewPath* const outer = sql::path_of_target(s, &paths);
   const sql::DmlHead& head = s.head.dml;
   sql::ViewPath path = outer != nullptr ? *outer : sql::ViewPath{.is_for_target = true};
@@ -151,8 +154,40 @@ std::string partition_path(const sql::ParsedStatement& s, const sql::Schema& sch
     const size_t label = qualifier_of(node);
     return label == sql::SyntaxNode::no_token || sql::same_name(s.name(label), head.alias.empty() ? table.name : head.alias);
   };
-  if (!head.returning.empty() || s.tree().may_have(s.all(), is_read)) use(sql::Right::select);
+  if (DDB_KEEPS("SE9.where") && (!head.returning.empty() || s.tree().may_have(s.all(), is_read))) use(sql::Right::select);
   return paths.add(std::move(path));
+}
+
+/// The comparisons of a change's WHERE that cannot fail, each as " AND ...". A copy of a parameter without a number would be another one.
+std::string harmless_comparisons(const sql::ParsedStatement& s, const sql::Schema& schema) {
+  const sql::DmlHead& head = s.head.dml;
+  if (s.tree().may_have(head.where, [&](const sql::SyntaxNode& node) { return s.cut(node.span) == "?"; })) return {};
+  const sql::HarmlessConditions::Source target{head.target.last - 1, std::max(head.target.last, head.alias_clause.last) - 1};
+  std::vector tables{target};
+  for (const sql::SyntaxNode& node : s.tree().nodes())
+    if (node.is(sql::NodeKind::table) && node.parent->is(sql::NodeKind::source) && node.common_table == nullptr &&
+        schema.find_table(s.name(node.token)) != nullptr)
+      tables.push_back({node.token, label_of(*node.parent)});
+  const auto is_steady = [](std::string_view name) {
+    return name.starts_with("pg_") && !sql::is_routine_call(name) && sql::volatility_of(name) == sql::Volatility::stable;
+  };
+  return sql::HarmlessConditions{s, std::move(tables), is_steady}.of_target(target, head.where);
+}
+
+/// Keeps UPDATE and DELETE to the rows of the partition. Its bounds come first, so that the statement's own condition does not fail for
+/// a row of another one. SQLite may choose another order, so under row-level security a CASE enforces this one (SE14).
+void confine_where(const sql::ParsedStatement& s, const sql::Schema& schema, const Partition& partition, const std::string& alias,
+                   sql::Edits& edits) {
+  const sql::DmlHead& head = s.head.dml;
+  const std::string bounds = qualified_condition(partition, alias);
+  const size_t last = std::max({head.target.last, head.alias_clause.last, head.set.last, head.from.last, head.where.last}) - 1;
+  if (head.where.empty()) return edits.insert(s.tokens[last].end(), " WHERE " + bounds);
+  const bool is_secured =
+      sql::RowSecurity::of(schema, partition.root).enabled || sql::RowSecurity::of(schema, partition.name).enabled;
+  const bool guards = DDB_KEEPS("SE14.partition") && is_secured;
+  const std::string guard = guards ? fmt::format("{} AND CASE WHEN {} THEN", harmless_comparisons(s, schema), bounds) : " AND";
+  edits.insert(s.tokens[head.where.first].offset, fmt::format(" {}{} (", bounds, guard));
+  edits.insert(s.tokens[last].end(), guards ? ") END" : ")");
 }
 
 void turn_to_root(const sql::ParsedStatement& s, const sql::Schema& schema, const Partition& partition, sql::ViewPaths& paths,
@@ -178,10 +213,7 @@ void turn_to_root(const sql::ParsedStatement& s, const sql::Schema& schema, cons
     if (has_own) edits.insert(s.tokens[upsert.key_where.first].offset, condition + " AND (");
     edits.insert(s.tokens[upsert.key.last - 1].end(), has_own ? ")" : " WHERE " + condition);
   }
-  if (s.head.kind == sql::StatementKind::insert) return;
-  const size_t end = std::max({head.target.last, head.alias_clause.last, head.set.last, head.from.last, head.where.last});
-  if (!head.where.empty()) edits.insert(s.tokens[head.where.first].offset, "(");
-  edits.insert(s.tokens[end - 1].end(), (head.where.empty() ? " WHERE " : ") AND ") + qualified_condition(partition, alias));
+  if (s.head.kind != sql::StatementKind::insert) confine_where(s, schema, partition, alias, edits);
 }
 
 }  // namespace

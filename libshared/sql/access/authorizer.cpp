@@ -279,17 +279,20 @@ struct Authorizer::Impl final : Examiner {
   }
 
   Result<void> declare_named(std::string_view sql) {
-    for (const SchemaRow& row : declarable_rows(take_undeclared(sql))) {
+    const std::vector<SchemaRow> rows = declarable_rows(take_undeclared(sql));
+    for (const SchemaRow& row : rows) {
       if (!row.sql) continue;
       reads.reset();
-      if (auto made = row.type == "view" ? make_table_of(row) : db->run(*row.sql); !made) return is_incomplete = true, made;
+      if (auto made = db->run(*row.sql); !made) return is_incomplete = true, made;
     }
+    // A view has its columns only once all that it reads is there, and that may be younger, as after DETACH PARTITION.
+    for (const SchemaRow& row : rows)
+      if (auto made = row.type == "view" ? make_table_of(row) : Result<void>{}; !made) return is_incomplete = true, made;
     touched.clear();
     return {};
   }
 
   Result<void> make_table_of(const SchemaRow& view) {
-    if (auto made = db->run(*view.sql); !made) return made;
     const auto query = prepare(db->get(), "SELECT * FROM " + quote_name(view.name));
     if (!query && query.error().cause == Cause::needs_other_sqlite)
       return {};  // it stays a view, and gives that error to whoever names it
@@ -539,10 +542,13 @@ struct Authorizer::Impl final : Examiner {
     const Table* const root = schema->find_table(partition->root);
     if (user.everything() || root == nullptr) return user;
     auto owner = rights_of_view(view.id);
+    if (owner) owner->lift_force();
     if (secured_partition(*schema, &view)) return owner;
-    // The root's policies give way only to the partition's own, and REPLACE may delete rows of other partitions.
+    // Only the root's owner can waive its policies, and REPLACE may delete rows of other partitions.
     const Head change = explained_head(s);
-    if (RowSecurity::of(*schema, root->name).enabled || is_replace(change) || has_replacing_key(*root)) return user;
+    const bool has_root = owner && owner->owns(root->id);
+    if ((!has_root && RowSecurity::of(*schema, root->name).enabled) || is_replace(change) || has_replacing_key(*root))
+      return user;
     return owner && owner->may(Right::select, root->id) && owner->may(right_to(change.kind), root->id) ? owner : user;
   }
   std::optional<Rights> rights_of_owner(uint64_t object) const {
@@ -625,6 +631,16 @@ struct Authorizer::Impl final : Examiner {
     return *std::move(rights);
   }
 
+  /// As in PostgreSQL, a change that reads any column of the innermost view reads all that this view uses of the table.
+  std::set<Touch> read_within(const std::vector<ViewPath::Use>& uses, const std::string& table) {
+    const View* const view = schema->find_view(uses.back().view);
+    const auto reads_it = [&](const ViewPath::Use& use) { return use.view == uses.back().view && use.right == Right::select; };
+    if (is_partition(view) || std::ranges::none_of(uses, reads_it)) return {};
+    std::set<Touch> all = touched_by(executed_query_of(*view)).value_or(std::set<Touch>{});
+    std::erase_if(all, [&](const Touch& touch) { return !same_name(touch.object, table); });
+    return all;
+  }
+
   /// Divides a statement's accesses among roles; the caller comes first. To tell them apart, each source that has a ViewPath, or is
   /// the changed relation once more, is replaced by a stand-in of its own.
   SqlResult<std::vector<Liability>> liabilities_of(const ParsedStatement& s, const ViewPath* path) {
@@ -636,6 +652,7 @@ struct Authorizer::Impl final : Examiner {
       const auto lent = s.tree().root() != nullptr ? follow(*path, s) : deny(change.table, path->uses.front().right);
       if (!lent) return std::unexpected(lent.error());
       out.push_back({*lent});
+      if (!path->is_lenient) out.back().touched = read_within(path->uses, change.table);
       meant[to_lower(change.table)] = {1, change.table};
       for (const SourceName& source : sources_of(s)) {
         const std::string name = s.name(source.name), stand_in = stage_name(std::to_string(source.name));

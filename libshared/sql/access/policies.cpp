@@ -230,7 +230,8 @@ class Securer {
     const std::string alias = source.alias == source.name ? " AS " + quote_name(name) : "";
     std::string rows =
         table != nullptr ? visible_rows(text, source, *table, harmless) : rows_of_view(*view, columns, text.locks(source));
-    if (is_barrier_view(view)) {
+    // SE14: the root's policies do not hold for a partition, so its bounds keep the statement from the rows that they hide.
+    if (is_barrier_view(view) || (view != nullptr && view->kind() == ObjectKind::partition)) {
       const std::string label = fmt::format("visible_{}", ++names_);
       rows = fmt::format("SELECT * FROM ({}) AS {} WHERE 1{} LIMIT -1 OFFSET 0", rows, label, harmless.of_source(source, label));
       barrier_ = view->name;
@@ -263,7 +264,8 @@ class Securer {
 
   /// As in PostgreSQL, the policies within a view are those for its owner, or with security_invoker for the caller.
   std::string rows_of_view(const View& view, const std::string& columns, bool is_locked) {
-    const auto owner = examiner_.rights_of_view(view.id);
+    auto owner = examiner_.rights_of_view(view.id);
+    if (owner && view.kind() == ObjectKind::partition) owner->lift_force();
     const std::string query = without_truth_words(in_main(ViewText::decode(runnable_sql(view)).sql));
     if (!owner) cannot("view " + view.name, "its owner does not exist any more");
     if (!takes_step()) return {};
