@@ -150,7 +150,7 @@ class Dump {
   /// A table with row-level security ends the dump instead, since the role may expect its own rows of it.
   void find_unreadable() {
     for (const auto& [id, table] : schema_->tables) {
-      if (table.text || sql::Sequence::of(table)) continue;
+      if (sql::Sequence::of(table)) continue;
       const auto planned = session_.describe(row_columns(table).select);
       if (planned || planned.error().sqlstate != SqlState::insufficient_privilege ||
           sql::RowSecurity::of(*schema_, table.name).enabled)

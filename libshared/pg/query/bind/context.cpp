@@ -39,6 +39,9 @@ std::vector<NamedKind> Context::described(const From& source) const {
     out.push_back({column.name, kind_of(column.declared_type, true)});
     if (out.back().kind.type == oid::unknown) out.back().kind = {.type = dynamic};
   }
+  // A role may have rights on only some columns of a full-text table.
+  if (const sql::Table* const table = out.empty() ? schema.find_table(source.name) : nullptr; table != nullptr && table->text)
+    for (const sql::Column& column : table->columns) out.push_back({column.name, {.type = dynamic}});
   return out;
 }
 
