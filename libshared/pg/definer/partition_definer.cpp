@@ -6,6 +6,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/rule.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition_table.hpp"
 #include "pg/definer/attached_table.hpp"
@@ -153,7 +154,8 @@ std::vector<std::string> PartitionDefiner::move_below(const sql::Schema& before,
 }
 
 void PartitionDefiner::pass_rights(uint64_t former, const std::string& relation) {
-  if (former < temporary_ids) must(session().inherit_rights(former, with_temporaries()->find_table(relation)->id));
+  if (DDB_KEEPS("SE9.attach") && former < temporary_ids)
+    must(session().inherit_rights(former, with_temporaries()->find_table(relation)->id));
 }
 
 void PartitionDefiner::step(const std::string& parent, const DetachPartition& detached) {

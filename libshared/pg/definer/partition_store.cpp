@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/rule.hpp"
 #include "pg/define/names.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -12,7 +13,8 @@ void PartitionStore::lock_root(const std::string& relation) {
   const std::string root = root_of(*stored(), relation);
   lock(root);
   if (const auto schema = stored(); const sql::Table* const table = schema->find_table(root)) check_owner(*table, "table");
-  if (const auto seen = with_temporaries(); const sql::Table* const named = seen->find_table(relation))
+  const auto seen = with_temporaries();
+  if (const sql::Table* const named = seen->find_table(relation); named != nullptr && DDB_KEEPS("SE9.owner"))
     check_owner(*named, "table");
   if (root_of(*stored(), relation) != root) lock_root(relation);
 }
@@ -88,6 +90,7 @@ void PartitionStore::give_triggers(const std::vector<sql::Trigger>& triggers) {
     sql::TriggerMarks marks = descriptor_of(trigger).marks;
     marks.partition = root == relation ? "" : relation;
     const auto note = sql::SecurityNote::of(trigger);
+    if (note && !DDB_KEEPS("SE13.attach")) continue;
     execute({note ? note->create_text(*schema, relation)
                   : stating(sql::placed_trigger(trigger.sql, root, marks), {trigger.identity.kind, "", trigger.identity.name})});
   }

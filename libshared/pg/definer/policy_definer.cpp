@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/rule.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
@@ -72,7 +73,8 @@ sql::Policy PolicyDefiner::checked(const std::string& table, sql::Policy policy)
   const auto schema = this->schema();
   for (std::string* const expression : {&policy.visible, &policy.check}) {
     if (expression->empty()) continue;
-    if (const auto path = schemas().search_path(*schema)) *expression = with_schemas(*expression, table, *schema, *path);
+    if (const auto path = schemas().search_path(*schema); path && DDB_KEEPS("SE13.path"))
+      *expression = with_schemas(*expression, table, *schema, *path);
     const auto query = planner().read_own(policy_query(*schema, table, *expression));
     if (query && names_temporary((*query)->sql(), *with_temporaries()))
       stop("0A000", "a policy cannot read a temporary relation", "name the stored one with its schema");

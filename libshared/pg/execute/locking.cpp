@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/rule.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/refusals.hpp"
 #include "pg/execute/row_choice.hpp"
@@ -35,11 +36,11 @@ bool may_lock(const Environment& environment, const sql::Schema& known, const st
   const sql::Table* const table = known.find_table(name);
   const sql::View* const view = known.find_view(name);
   const bool own = table == nullptr && view == nullptr;  // of this transaction alone
-  if (own || environment.role == sql::everybody) return true;
+  if (own || environment.role == sql::everybody || !DDB_KEEPS("SE9.lock")) return true;
   const auto grants = known.access ? known.access : std::make_shared<const sql::Access>();
   const auto rights = sql::Rights::of(roles_of(environment), grants, environment.role);
   const auto may = [&](sql::Right right) { return rights && rights->may(right, table != nullptr ? table->id : view->id); };
-  if (mode == LockMode::access_share) return may(sql::Right::select);
+  if (mode == LockMode::access_share || !DDB_KEEPS("SE9.lock-mode")) return may(sql::Right::select);
   const bool changes = may(sql::Right::update) || may(sql::Right::erase) || may(sql::Right::truncate);
   return changes || (mode == LockMode::row_exclusive && may(sql::Right::insert));
 }

@@ -5,6 +5,7 @@
 
 #include "base/assert.hpp"
 #include "base/overloaded.hpp"
+#include "base/rule.hpp"
 #include "gateway/statement_shape.hpp"
 #include "pg/execute/statement_traits.hpp"
 #include "pg/parse/escaped_strings.hpp"
@@ -66,7 +67,7 @@ bool Conversation::work() {
       execute_.reset();
       lookahead_.advance();
       if (!std::holds_alternative<Sync>(*next) && !std::holds_alternative<Flush>(*next)) announce(execute_now);
-      answer(extended_.execute(execute_now, std::holds_alternative<Sync>(*next)));
+      answer(extended_.execute(execute_now, std::holds_alternative<Sync>(*next) || !DDB_KEEPS("TB2")));
       continue;
     }
     if (next == nullptr) {
@@ -134,7 +135,7 @@ bool Conversation::handle(Message& message) {
 void Conversation::answer(const SqlResult<void>& done, std::string_view text) {
   if (done) return;
   fail(done.error(), text);
-  skipping_ = true;
+  skipping_ = DDB_KEEPS("TB1.skip");
 }
 
 void Conversation::start(const Startup& message) {
@@ -185,7 +186,7 @@ void Conversation::run_query() {
   while (query_ && query_->next < query_->statements.size()) {
     const std::string_view text = query_->statements[query_->next++];
     const auto scope = gateway::statement_crash_scope(text, gateway::Protocol::postgresql);
-    const bool alone = query_->statements.size() == 1;
+    const bool alone = query_->statements.size() == 1 || !DDB_KEEPS("TB1");
     lookahead_.advance();
     std::vector<sql::Parameter> values;
     const auto shared = shared_.find(text, values);
@@ -194,7 +195,7 @@ void Conversation::run_query() {
     if (!statement) {
       done = std::unexpected(statement.error());
     } else if (const auto* copy = std::get_if<CopyCommand>(&(*statement)->command); copy != nullptr && copy->from) {
-      done = planner_.may_run(**statement);
+      if (DDB_KEEPS("TB3")) done = planner_.may_run(**statement);
       if (done) done = portals_.hold_before(**statement);
       if (done) done = copy_.begin(**statement, *copy, query_->next == query_->statements.size());
       if (done) return;
@@ -208,15 +209,15 @@ void Conversation::run_query() {
       else done = std::unexpected(tag.error());
     }
     if (done && query_->retries) {
-      if (!transaction_.is_open() || !is_transactional((*statement)->command) ||
+      if (!transaction_.is_open() || (DDB_KEEPS("TB4.commit") && !is_transactional((*statement)->command)) ||
           state_.settings.isolation() != env::Isolation::read_committed)
         query_->retries.reset();
       if (query_->next == query_->statements.size()) done = transaction_.end_implicit();
     }
-    if (done || starts_again(done.error())) continue;
+    if (done || (DDB_KEEPS("TB4") && starts_again(done.error()))) continue;
     if (shared) done.error().position.reset();  // which is one in its own text
     fail(done.error(), query_->text, static_cast<size_t>(text.data() - query_->text.data()));
-    query_->next = query_->statements.size();
+    if (DDB_KEEPS("TB1.rest")) query_->next = query_->statements.size();
   }
   if (auto ended = transaction_.end_implicit(); !ended) fail(ended.error());
   ready();

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/rule.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/namespaces.hpp"
@@ -19,7 +20,7 @@ std::shared_ptr<const sql::Schema> trusted_part(const sql::Schema& schema, const
     const uint64_t owner = owner_of(entry.first);
     const sql::Role* const role = roles.find(owner);
     const bool trusted = owner == sql::everybody || owner == owner_of(table.id) || (role != nullptr && role->superuser);
-    return !trusted;
+    return DDB_KEEPS("SE13.trusted") && !trusted;
   };
   std::erase_if(out.types, is_untrusted);
   std::erase_if(out.routines, is_untrusted);
@@ -55,12 +56,12 @@ SqlResult<Policies::Condition> Policies::condition(const sql::Schema& schema, co
 }
 
 SqlResult<void> Policies::admits(const std::string& table) const {
-  if (needs_ > 0)
+  if (DDB_KEEPS("SE13.definition") && needs_ > 0)
     return refuse(
         "42501",
         "permission denied for table " + table + ": row-level security applies to this role, and a definition needs all rows",
         "use a role that the policies do not apply to");
-  if (environment_.settings->is_on("row_security")) return {};
+  if (environment_.settings->is_on("row_security") || !DDB_KEEPS("SE13.off")) return {};
   return refuse("42501", fmt::format("query would be affected by row-level security policy for table \"{}\"", table));
 }
 

@@ -30,6 +30,17 @@ struct Notes : Talk {
   }
 };
 
+/// Rows 1 and 2 are in the partition one, and the secret is in rest. Ada may do everything with one, and nothing else.
+struct Partitioned : Notes {
+  Partitioned() {
+    for (const char* const text :
+         {"SET ROLE boss", "CREATE TABLE log (k int, id int, body text) PARTITION BY LIST (k)", "CREATE INDEX ON log (id)",
+          "CREATE TABLE one PARTITION OF log FOR VALUES IN (1)", "CREATE TABLE rest PARTITION OF log DEFAULT",
+          "INSERT INTO log VALUES (2, 3, 'secret'), (1, 1, '1'), (1, 2, '2')", "GRANT ALL ON one TO ada"})
+      REQUIRE(does(*this, text));
+  }
+};
+
 }  // namespace
 
 TEST_CASE("SE13: what cannot be given its policies is refused") {
@@ -81,6 +92,95 @@ TEST_CASE("SE13: TRUNCATE empties a partition under FORCE ROW LEVEL SECURITY") {
   REQUIRE(does(notes, "INSERT INTO log VALUES (1), (2); ALTER TABLE log ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY"));
   CHECK(does(notes, "TRUNCATE one; RESET ROLE"));
   CHECK(rows(notes, "TABLE log") == "2");
+}
+
+TEST_CASE("SE13, SE14: a partition has none of its root's policies, and no error tells of another partition") {
+  for (const std::string force : {"FORCE", "NO FORCE"}) {
+    Partitioned log;
+    REQUIRE(does(log, "ALTER TABLE log ENABLE ROW LEVEL SECURITY, " + force + " ROW LEVEL SECURITY; SET ROLE ada"));
+    const std::string fails = " WHERE (id = 3 AND body::int > 0) OR (id = 1 AND body::int < 9)";
+    CHECK(rows(log, "SELECT id FROM one ORDER BY id") == "1 2");
+    if (force == "FORCE") CHECK(rows(log, "SELECT id FROM one" + fails) == "1");
+    CHECK(rows(log, "UPDATE one SET body = '7'" + fails + " RETURNING id") == "1");
+    CHECK(rows(log, "DELETE FROM one WHERE body::int = 7 RETURNING id") == "1");
+    CHECK(rows(log, "INSERT INTO one VALUES (1, 4, '4') RETURNING id") == "4");
+    CHECK(log.refuses("UPDATE one SET body = (SELECT max(body) FROM log)"));
+    REQUIRE(does(log, "SET ROLE boss; GRANT SELECT ON log TO ada; SET ROLE ada"));
+    CHECK(rows(log, "UPDATE one SET body = coalesce((SELECT max(body) FROM log), 'none') RETURNING body") == "none none");
+  }
+}
+
+TEST_CASE("SE9: a change of a partition needs the rights on it, and those on its root do not serve") {
+  Partitioned log;
+  REQUIRE(does(log, "GRANT ALL ON log TO ada; REVOKE SELECT ON one FROM ada; SET ROLE ada"));
+  CHECK(log.refuses("DELETE FROM rest"));
+  CHECK(log.refuses("DELETE FROM one WHERE id = 1"));
+  CHECK(does(log, "DELETE FROM one"));
+}
+
+TEST_CASE("SE9: the owner of a root cannot take the partition of another role") {
+  Partitioned log;
+  REQUIRE(does(log, "RESET ROLE; ALTER TABLE one OWNER TO ada; SET ROLE boss"));
+  CHECK(rows(log, "ALTER TABLE one ALTER id SET DEFAULT 1").contains("must be owner of table one"));
+  CHECK(rows(log, "DROP TABLE one").contains("must be owner of table one"));
+}
+
+TEST_CASE("SE9, SE13: DETACH and ATTACH keep the rights, the policies and the views of a partition") {
+  Partitioned log;
+  REQUIRE(does(log, "ALTER TABLE one ENABLE ROW LEVEL SECURITY; CREATE POLICY first ON one USING (id = 1)"));
+  REQUIRE(does(log, "CREATE VIEW ones AS SELECT id FROM one; GRANT SELECT ON ones TO ada"));
+  for (const std::string step : {"DETACH PARTITION one", "ATTACH PARTITION one FOR VALUES IN (1)"}) {
+    REQUIRE(does(log, "SET ROLE boss; ALTER TABLE log " + step + "; SET ROLE ada"));
+    CHECK(rows(log, "SELECT o.id FROM ones o ORDER BY 1") == "1 2");
+    CHECK(rows(log, "SELECT id FROM one") == "1");
+  }
+}
+
+TEST_CASE("SE9: a view may read what is younger than itself") {
+  Notes notes;
+  REQUIRE(does(notes, "SET ROLE boss; CREATE VIEW old AS SELECT 1 AS n; GRANT SELECT ON old TO ada"));
+  REQUIRE(does(notes, "CREATE VIEW young AS SELECT 2 AS n; CREATE OR REPLACE VIEW old AS SELECT n FROM young; SET ROLE ada"));
+  CHECK(rows(notes, "SELECT o.n FROM old o") == "2");
+}
+
+TEST_CASE("SE9: a lock that blocks writers needs a right to write") {
+  Notes notes;
+  REQUIRE(does(notes, "SET ROLE boss; REVOKE ALL ON note FROM ada; GRANT SELECT ON note TO ada; SET ROLE ada"));
+  CHECK(does(notes, "BEGIN; LOCK note IN ACCESS SHARE MODE; COMMIT"));
+  CHECK(notes.refuses("BEGIN; LOCK note IN SHARE MODE"));
+  REQUIRE(does(notes, "ROLLBACK"));
+}
+
+TEST_CASE("SE13: with row_security off, a query that policies would restrict fails") {
+  Notes notes;
+  REQUIRE(does(notes, "SET row_security = off"));
+  CHECK(notes.refuses("SELECT * FROM note"));
+  CHECK(rows(notes, "SET ROLE boss; SELECT count(*) FROM note") == "2");
+}
+
+TEST_CASE("SE13: a policy keeps the schema that its author's path has found") {
+  Notes notes;
+  REQUIRE(does(notes, "RESET ROLE; CREATE SCHEMA law; CREATE TABLE law.ban AS SELECT 1 AS id; GRANT SELECT ON law.ban TO ada"));
+  REQUIRE(
+      does(notes,
+           "SET search_path = law, public; CREATE POLICY unless ON note AS RESTRICTIVE USING (id NOT IN (SELECT id FROM ban))"));
+  REQUIRE(does(notes, "RESET search_path; SET ROLE ada; CREATE TABLE ban (id int)"));
+  CHECK(rows(notes, "SELECT count(*) FROM note") == "0");
+}
+
+TEST_CASE("SE13: a constraint is not validated against the rows that a policy leaves") {
+  Notes notes;
+  REQUIRE(does(notes, "CREATE TABLE remark (note int); INSERT INTO remark VALUES (2)"));
+  CHECK(notes.refuses("ALTER TABLE remark ADD FOREIGN KEY (note) REFERENCES note"));
+  REQUIRE(does(notes, "CREATE FUNCTION is_free(int) RETURNS bool LANGUAGE sql AS 'SELECT $1 NOT IN (SELECT id FROM note)'"));
+  CHECK(notes.refuses("ALTER TABLE remark ADD CHECK (is_free(note))"));
+}
+
+TEST_CASE("SE13: a policy calls no function of a third role") {
+  Notes notes;
+  REQUIRE(does(notes, "CREATE FUNCTION shown(int) RETURNS boolean LANGUAGE sql AS 'SELECT true'"));
+  REQUIRE(does(notes, "SET ROLE boss; CREATE POLICY hers ON note USING (shown(id)); SET ROLE ada"));
+  CHECK(rows(notes, "SELECT body FROM note").starts_with("E 0A000"));
 }
 
 TEST_CASE("SE13: a definition sees all rows, also under FORCE ROW LEVEL SECURITY") {

@@ -182,6 +182,20 @@ TEST_CASE("at read committed, a query of several statements runs again after a c
   CHECK(rows(talk, "SELECT n FROM t ORDER BY n") == "1 2 3 4");
 }
 
+TEST_CASE("TB1: an error ends its Query, and the statements behind it do not run") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TABLE t (n int)"));
+  CHECK(rows(talk, "INSERT INTO t VALUES (1); SELECT 1 / 0; INSERT INTO t VALUES (2)").starts_with("E 22012"));
+  CHECK(rows(talk, "SELECT count(*) FROM t") == "0");
+}
+
+TEST_CASE("TB3: a failed block refuses COPY before it asks for data") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TABLE t (n int)"));
+  REQUIRE(rows(talk, "BEGIN; SELECT 1 / 0").starts_with("E 22012"));
+  CHECK(talk.sql("COPY t FROM STDIN").starts_with("E 25P02"));
+}
+
 TEST_CASE("a portal outlives the attempt that a conflict ends") {
   Talk talk;
   REQUIRE(does(talk,
