@@ -27,7 +27,7 @@ agrees() {
 	ddb-route --data "$1" -c 'CREATE USER boss SUPERUSER' &&
 		test_start gate ddb-route --data "$1" --pg 127.0.0.1:0 --listen 127.0.0.1:0 --http 127.0.0.1:0 --http-idle 5m &&
 		test_within 30 grep -q event=started gate.err &&
-		/usr/bin/python3 "$top/t/rights/run.py" "$verdicts" "$1" "$(port PostgreSQL)" "$(port "$2")" >differences
+		/usr/bin/python3 -B "$top/t/rights/run.py" "$verdicts" "$1" "$(port PostgreSQL)" "$(port "$2")" >differences
 	agrees_status=$?
 	test_stop gate && test_cmp /dev/null differences && return "$agrees_status"
 }
