@@ -6,6 +6,7 @@
 #include "pg/catalog/values.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
+#include "pg/define/partition.hpp"
 #include "pg/define/retranslation.hpp"
 #include "pg/depend/change_planner.hpp"
 #include "pg/depend/earlier_definitions.hpp"
@@ -158,6 +159,8 @@ void ddb_outdated_expressions(Rows& out, const Schema& schema) {
   add_damaged(out, schema);
   add_unbound(out, schema);
   for (const auto& [id, table] : schema.tables) {
+    // A partition's constraints are stored with its root, which the role may not see (SE9).
+    if (const auto partition = Partition::find(schema, table.name); partition && !schema.find_table(partition->root)) continue;
     const Place place = table.identity.place();
     const std::string relation = shown_place(place, place.schema != "public");
     for (const Retranslation& one : outdated_expressions(schema, table))
