@@ -3,7 +3,7 @@
 Usage: sweep.py POSTGRESQL_PORT PG_PORT RPC_PORT HTTP_PORT SEED sample|all
 
 Both servers are new, on 127.0.0.1, trust their clients, and have the superuser boss. It prints each difference, and then
-the counts on the standard error. A sample takes the doors in turn, and tries the catalogs themselves in one stage.
+the counts on the standard error. A sample takes the doors in turn, and tries the catalogs themselves in two stages.
 
 A relation or function that PostgreSQL has must give the same rows, change as many, or be refused as there. Any other name must
 give no marker and change nothing.
@@ -27,6 +27,7 @@ CHANGES = [
     "DELETE FROM {}",
     "DELETE FROM {} RETURNING body",
 ]
+BLIND = ["UPDATE {} SET body = NULL", "DELETE FROM {}"]
 OF_POSTGRESQL = [
     "INSERT INTO {} (id, who, body) VALUES (11, 'clerk', 'new') ON CONFLICT (id) DO UPDATE SET body = NULL",
     "TRUNCATE {}",
@@ -172,6 +173,8 @@ class Sweep:
         sql = probe.format(spelled(session, name))
         found = attempt(session, sql)
         is_limited = FULL_TEXT_LIMIT in found.error or (not isinstance(session, Pg) and re.search(LIMITS, found.error))
+        # A change of a view needs SELECT on the columns of the view's own condition.
+        is_limited = is_limited or (probe in BLIND and name in self.views and "can GRANT SELECT" in found.error)
         if is_limited and not wanted.error:
             self.counts[door + " limited"] += 1
         elif probe in OF_SEQUENCES and wanted.error and not found.error and self.is_lenient(name, probe):
@@ -192,10 +195,10 @@ class Sweep:
         return self.model.execute(query)[0][0]
 
     def try_known(self, door, answers):
-        session, views = self.doors[door], self.relations("relkind = 'v'")
+        session = self.doors[door]
         for (name, probe), wanted in answers.items():
             # Without ddb.strict, the role's own rights on a table also serve to change its views.
-            is_lenient = door == "pg" and name in views and wanted.error and not probe.startswith(("SELECT", "COPY"))
+            is_lenient = door == "pg" and name in self.views and wanted.error and not probe.startswith(("SELECT", "COPY"))
             if not is_lenient and (isinstance(session, Pg) or probe in READS + CHANGES):
                 self.compare(door, session, name, probe, wanted)
 
@@ -238,12 +241,13 @@ class Sweep:
 
     def run_stage(self, doors):
         answers, shown, self.columns = self.questions(), self.shown_names(), {}
+        self.views = self.relations("relkind = 'v'")
         known = {name for name, _ in answers}
         for name in sorted(set(self.relations("relkind IN ('r', 'p', 'v', 'm', 'S')")) - set(shown)):
             self.differs("catalogs", stored(name), Outcome("missing", ""), "shown")
         stored_names = {stored(name) for name in known}
         strangers = [name for name in shown if name not in known and name.name != "own" and stored(name) not in stored_names]
-        if self.is_sample and self.stage != "all tables":
+        if self.is_sample and self.stage not in ("all tables", "partitions only"):
             strangers = [name for name in strangers if name.schema not in SYSTEM]
         for door in doors:
             self.try_known(door, answers)
