@@ -4,6 +4,7 @@
 
 #include "base/assert.hpp"
 #include "sql/access/policies.hpp"
+#include "sql/schema_text/row_security.hpp"
 
 namespace ddb::sql {
 
@@ -183,7 +184,8 @@ SqlResult<void> Executor::admit(const Request& request, Plan& plan) {
   // SQLite forgets an interrupt that came during a wait for statistics.
   if (auto goes_on = plan.variants ? progress_.check_interrupt() : SqlResult<void>{}; !goes_on) return goes_on;
   const bool has_policies = !plan.secured.empty();
-  const bool hides_rows = has_policies && !is_barrier_view(work_.schema()->find_view(plan.secured));
+  const View* const view = has_policies ? work_.schema()->find_view(plan.secured) : nullptr;
+  const bool hides_rows = has_policies && (view == nullptr || secured_partition(*work_.schema(), view));  // else only a barrier
   if (auto may = hides_rows ? settings_.options.policies->admits(plan.secured) : SqlResult<void>{}; !may) return may;
   privileges_.watch(request.has_truncate_privilege ? std::string_view{} : request.sql, has_policies);
   for (const std::string& table : plan.audited) settings_.options.audit(plan.tag, table, nullptr);

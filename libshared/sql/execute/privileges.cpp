@@ -279,11 +279,12 @@ Result<void> Privileges::check_watched() {
 }
 
 Result<void> Privileges::check_sequence(const Table& sequence, SequenceFunctions::Use use) {
-  if (settings_.is_read_only())  // clients of RPC and HTTP expect this state
+  const bool reads = use == SequenceFunctions::Use::read;
+  if (!reads && settings_.is_read_only())  // clients of RPC and HTTP expect this state
     return std::unexpected(read_only_session().error.with(SqlState::insufficient_privilege));
-  if (const auto& only_reads = settings_.options.in_read_only_transaction; only_reads && only_reads())
+  if (const auto& only_reads = settings_.options.in_read_only_transaction; !reads && only_reads && only_reads())
     return fail("25006", "cannot change a sequence in a read-only transaction");
-  if (use == SequenceFunctions::Use::draw_owned) return {};
+  if (use == SequenceFunctions::Use::draw_owned || (reads && role_ == everybody)) return {};
   if (const auto known = rights(); !known) return std::unexpected(known.error());
   const bool draws = use == SequenceFunctions::Use::draw;
   const bool of_key = sequence.identity.kind != ObjectKind::sequence;
@@ -291,8 +292,11 @@ Result<void> Privileges::check_sequence(const Table& sequence, SequenceFunctions
     return may(right, sequence.id) || (of_key && rights_.may(right, sequence.id, key_sequence_column));
   };
   if (holds(Right::update) || (draws && holds(Right::usage))) return {};
+  if (reads && (rights_.sees(sequence.id) || holds(Right::select) || holds(Right::usage))) return {};
   return std::unexpected(denied("sequence", of_key ? key_sequence_name(*work_.schema(), sequence) : sequence.name,
-                                draws ? Right::usage : Right::update));
+                                reads   ? Right::select
+                                : draws ? Right::usage
+                                        : Right::update));
 }
 
 SqlResult<void> Privileges::check_waivers(Plan& plan, std::string_view sql) {

@@ -311,6 +311,7 @@ Result<int64_t> SequenceFunctions::last() {
 Result<std::optional<int64_t>> SequenceFunctions::given(std::string_view name) {
   const auto found = find(name);
   if (!found) return no_sequence(name);
+  if (const auto may = check(*found->table, Use::read); !may) return std::unexpected(may.error());
   const auto* const own = temporary_.counter(found->table->id);
   if (own != nullptr && own->mark == 0) return std::nullopt;
   const auto last = own != nullptr ? std::optional{static_cast<int64_t>(own->mark - 1)} : ids_.last(found->table->id);
@@ -323,6 +324,7 @@ Result<std::optional<int64_t>> SequenceFunctions::given(std::string_view name) {
 Result<std::optional<int64_t>> SequenceFunctions::uncalled(std::string_view name) {
   const auto found = find(name);
   if (!found) return no_sequence(name);
+  if (const auto may = check(*found->table, Use::read); !may) return std::unexpected(may.error());
   const auto* const own = temporary_.counter(found->table->id);
   if (own != nullptr && own->is_called) return std::nullopt;
   const auto first = own != nullptr ? std::optional{own->mark} : ids_.uncalled(found->table->id);

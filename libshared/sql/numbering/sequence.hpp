@@ -102,8 +102,9 @@ class SequenceFunctions {
   void use_schema(const Schema* schema) { schema_ = schema; }
   /// From now on, ordered sequences give numbers above all that other gateways have given so far.
   void begin_statement() { in_turn_.clear(); }
-  /// Whether whoever runs the statement may do that with a sequence: to draw from it, from one that is a table's own, or to set it.
-  enum class Use : uint8_t { draw, draw_owned, set };
+  /// Whether whoever runs the statement may do that with a sequence: to draw from it, from one that is a table's own, to set it,
+  /// or to read its position.
+  enum class Use : uint8_t { draw, draw_owned, set, read };
   void ask_before(std::function<Result<void>(const Table& sequence, Use use)> may) { may_ = std::move(may); }
   /// Call it before a table of `schema`, or a temporary one, is altered. If that changes the INCREMENT of a sequence, its next value is at
   /// least so far from the last one. A stored counter only rises, so others may draw meanwhile.
