@@ -229,7 +229,7 @@ SqlResult<void> Session::defer_constraints(bool defer) {
   if (!impl_->txn()) return {};
   if (auto checked = defer ? SqlResult<void>{} : impl_->executor.constraints().check_immediate(); !checked) return checked;
   // K13: a replay would run these triggers at another point, and not compare their notices.
-  if (!impl_->executor.workspace().triggers().deferred().empty()) note_effect();
+  if (!defer && !impl_->executor.workspace().triggers().deferred().empty()) note_effect();
   return impl_->executor.control().fire_deferred_triggers(false);
 }
 

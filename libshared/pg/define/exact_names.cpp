@@ -106,8 +106,8 @@ class ExactNames {
     if (const Node& names = node.peek("funcname"); names && &names != &created_) {
       require(sql::Right::usage, schema_in(names));
       const std::string_view name = names.back().text();
-      const bool is_stored_name = place_of(reading_.schema, name).name != name;
-      if (!is_stored_name && !queries::is_built_in(name)) check_name([&] { define::skips_routine(names, false, reading_); });
+      const auto is_stored_name = [&] { return place_of(reading_.schema, name).name != name; };
+      if (!queries::is_built_in(name) && !is_stored_name()) check_name([&] { define::skips_routine(names, false, reading_); });
     }
     if (node.is("InsertStmt") || node.is("UpdateStmt")) check_assigned(node);
   }

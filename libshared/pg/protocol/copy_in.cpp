@@ -11,6 +11,7 @@
 #include "pg/define/create_view.hpp"
 #include "pg/execute/leniency_uses.hpp"
 #include "pg/protocol/binary_records.hpp"
+#include "pg/query/bind/changes.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/numbers.hpp"
 #include "pg/type/styled_text.hpp"
@@ -116,8 +117,7 @@ SqlResult<void> CopyIn::begin(const Statement& statement, const CopyCommand& com
   }
   copy_->filter = *filter;
   if (auto named = copy_->reader.expect(copy_->columns); !named) return copy_.reset(), named;
-  const auto is_before = [](const sql::Trigger* one) { return sql::parse_trigger(sql::parse_statement(one->sql)).is_before; };
-  const bool may_be_filled = std::ranges::any_of(schema->triggers_of(table->name), is_before);
+  const bool may_be_filled = queries::has_trigger_before_insert(*schema, *table);
   for (const sql::Column* column : *columns) {
     const bool is_key = column->id == table->rowid_alias;
     if (is_key && !may_be_filled) copy_->serial_key = copy_->filled.size();

@@ -46,9 +46,8 @@ bool is_overridden(const Node& insert, const sql::Column& column) {
 
 /// SQLite numbers a row whose INTEGER PRIMARY KEY is given as NULL. To PostgreSQL that is an error, unless a trigger may fill it.
 bool is_required_key(const Context& context, const sql::Table& table, const sql::Column& column) {
-  const auto is_before = [](const sql::Trigger* one) { return sql::parse_trigger(sql::parse_statement(one->sql)).is_before; };
   return column.id == table.rowid_alias && context.strictness.is_of_client() && !context.is_stored() &&
-         std::ranges::none_of(context.schema.triggers_of(table.name), is_before);
+         !has_trigger_before_insert(context.schema, table);
 }
 
 Value inserted_value(Binder& binder, const Node& insert, Value value, const sql::Table& table, const sql::Column& column) {
@@ -201,6 +200,11 @@ void bind_inserted_query(Binder& binder, const Node& insert, Change& change, con
   Select rows = binder.query(insert["selectStmt"], changed.outer);
   const InsertedColumns columns = inserted_columns(insert, *change.table, rows.targets.size(), changed);
   if (columns.empty() || names_parts(insert["cols"])) {
+    edit(binder, rows, [&](Value value, size_t place) {  // a subquery would make texts of its literals
+      const bool is_whole = place < columns.size() && !insert["cols"].at(place)["indirection"];
+      return is_whole && value.form == Form::untyped ? value_for(binder, std::move(value), *change.table, *columns[place])
+                                                     : value;
+    });
     rows = wrapped(binder, std::move(rows));
     std::vector<Value> given;
     for (Target& target : rows.targets) given.push_back(std::move(target.value));
@@ -245,6 +249,13 @@ void bind_returning(Binder& binder, const Node& node, Select& select, Scope& sco
 }
 
 }  // namespace
+
+bool has_trigger_before_insert(const sql::Schema& schema, const sql::Table& table) {
+  return std::ranges::any_of(schema.triggers_of(table.name), [](const sql::Trigger* one) {
+    const sql::TriggerHead head = sql::parse_trigger(sql::parse_statement(one->sql));
+    return head.is_before && head.event == sql::StatementKind::insert;
+  });
+}
 
 std::vector<Value> bind_merged_row(Binder& binder, const Node& action, Change& change, const Scope& changed) {
   return assembled_row(binder, action, bind_given_row(binder, action["values"], *changed.outer), change, changed);

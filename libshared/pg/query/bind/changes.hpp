@@ -10,4 +10,7 @@ Select bind_change(Binder& binder, const Node& node, Scope* outer);
 /// Binds the INSERT of a MERGE: sets Change::columns, and returns their values. `changed`: has the table, within the scope of the source.
 std::vector<Value> bind_merged_row(Binder& binder, const Node& action, Change& change, const Scope& changed);
 
+/// Such a trigger may fill a key that is given as NULL.
+bool has_trigger_before_insert(const sql::Schema& schema, const sql::Table& table);
+
 }  // namespace ddb::pg::queries

@@ -145,7 +145,8 @@ Value leniently_storable(Binder& binder, Value value, const Kind& kind) {
 
 /// Parameters of the types that are read by a cast are texts here, also where PostgreSQL gives them the column's type.
 bool is_stored_by_cast(const Binder& binder, uint32_t from, uint32_t type) {
-  return is_convertible(from, type) && (is_read_by_cast(type) || binder.context.strictness.allows(sql::Leniency::assigned_type));
+  return is_convertible(from, type) &&
+         (is_read_by_cast(type) || is_implicit(from, type) || binder.context.strictness.allows(sql::Leniency::assigned_type));
 }
 
 /// Under ddb.strict, the rewrite has the SQL refuse that value.
