@@ -37,7 +37,7 @@ struct ReadTable {
   const Table* table = nullptr;
   std::shared_ptr<const Table> owner;  // of `table`, which outlives the schema that it is from
   std::vector<KeyPath> paths;
-  std::vector<Value> missing;            // by position: what rows older than the column have there
+  std::vector<Value> missing;  // by position: what rows older than the column have there
   std::vector<std::unique_ptr<const ReadPlan>> plans;
   std::unique_ptr<RowExpressions> expressions;  // of indexes, once one had to be computed
   RowDecoder decoder;
@@ -54,7 +54,7 @@ struct JoinLoop {
   JoinLoop(const Table& table, const ReadPlan& plan, uint64_t number) : id{number}, batcher{table, plan} {}
 
   const uint64_t id;
-  size_t rows = 0;     // that the last read of several pages went through
+  size_t rows = 0;  // that the last read of several pages went through
   LookupBatcher batcher;
   JoinWindow window;
   Bytes prefix;  // of the path's keys, once the window is open
@@ -66,32 +66,34 @@ struct ReadContext {
   std::shared_ptr<const Schema> schema;
   std::function<std::shared_ptr<const std::set<std::string>>()> hidden;  // as ReadTables
   Reader* reader = nullptr;
-  Timestamp as_of{};  // what it reads at, when that is in the past
+  Timestamp as_of{};                            // what it reads at, when that is in the past
   const WriteBuffer::Past* snapshot = nullptr;  // of the transaction's own writes, as cursors see them; nullptr: the present
   std::optional<Error> error;
   Mechanisms mechanisms;
-  std::shared_ptr<const PlanHints> hints;  // of the statement in hand; nullptr: none
+  std::shared_ptr<const PlanHints> hints;                                // of the statement in hand; nullptr: none
   std::function<std::string(const Table&, const ReadPlan&)> label_plan;  // see ReadTables::label_plans()
-  bool one_query = false;            // is all of the transaction
-  MisleadingForms forms{};           // of the statement in hand
-  bool other_values = false;         // it has columns that no read table gives: of the row that it changes, of temporary tables
-  uint64_t changes = 0;              // the table whose rows are read to be changed; zero: none
+  bool one_query = false;                                                // is all of the transaction
+  MisleadingForms forms{};                                               // of the statement in hand
+  bool other_values = false;  // it has columns that no read table gives: of the row that it changes, of temporary tables
+  uint64_t changes = 0;       // the table whose rows are read to be changed; zero: none
   env::LockMode change_mode = env::LockMode::no_key_update;  // by which these are locked (K5)
   env::LockMode locks = env::LockMode::none;                 // so are those of any table
-  bool locks_several = false;        // of those: also such as are not read by their key
-  bool is_optimistic = false;        // as ReadTables::be_optimistic()
-  RouteLog* log = nullptr;           // of EXPLAIN ROUTE
-  TotalsRead* totals = nullptr;      // wanted of its table's rows, in place of them
-  std::optional<FirstRead> first;    // for the statement's only cursor, which takes it
-  std::vector<ReadCursor*> cursors;  // open ones, in order of opening
-  bool reopens = false;              // the statement has closed some, and goes on: a recursive one does at every step
-  std::map<const Table*, TableCache> caches;            // by table, which the other side of a migration has once more
-  std::map<const ReadPlan*, TableCache> subsets;        // of tables that a few outer rows search without an index
+  bool locks_several = false;                                // of those: also such as are not read by their key
+  bool is_optimistic = false;                                // as ReadTables::be_optimistic()
+  RouteLog* log = nullptr;                                   // of EXPLAIN ROUTE
+  TotalsRead* totals = nullptr;                              // wanted of its table's rows, in place of them
+  std::optional<FirstRead> first;                            // for the statement's only cursor, which takes it
+  std::vector<ReadCursor*> cursors;                          // open ones, in order of opening
+  bool reopens = false;                       // the statement has closed some, and goes on: a recursive one does at every step
+  std::map<const Table*, TableCache> caches;  // by table, which the other side of a migration has once more
+  std::map<const ReadPlan*, TableCache> subsets;  // of tables that a few outer rows search without an index
   CacheResources cache_resources;
   KeyQueries key_queries;
   std::multimap<const ReadPlan*, std::shared_ptr<JoinLoop>> loops;
   Lookups lookups;
-  bool older_nodes = false;          // some take no selection of columns for keys
+  uint64_t rows_dropped = 0;   // by the cursors' own checks
+  uint64_t operands_read = 0;  // for the checks of BI7
+  bool older_nodes = false;    // some take no selection of columns for keys
   uint64_t next_loop = 1;
   size_t connected = 0;  // tables that SQLite has connected, since they were all forgotten
 
@@ -122,6 +124,7 @@ struct ReadContext {
   }
   void forget() {
     reopens = false;
+    operands_read = 0;
     caches.clear();
     subsets.clear();
     key_queries.forget();

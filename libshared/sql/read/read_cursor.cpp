@@ -22,8 +22,8 @@ constexpr uint32_t first_rows = 256;
 constexpr uint32_t first_entries = 64;  // each may cost a row as well
 constexpr uint32_t growth = 4;
 constexpr uint32_t rows_max = 8192;
-constexpr uint32_t pages_ahead = 4;     // once a scan without a LIMIT has gone beyond its first page
-constexpr size_t points_max = 4096;     // of one multi-get
+constexpr uint32_t pages_ahead = 4;  // once a scan without a LIMIT has gone beyond its first page
+constexpr size_t points_max = 4096;  // of one multi-get
 constexpr uint32_t first_spilled_rows = 16;
 constexpr uint32_t totals_page = 4096;  // groups
 constexpr uint32_t totals_ahead = 16;   // pages, of a few hundred bytes mostly
@@ -101,8 +101,7 @@ Result<void> add_first_pages(Reader& reader, std::vector<KeyPiece>& pieces, Tota
 
 }  // namespace
 
-ReadCursor::ReadCursor(ReadContext& context, ReadTable& table)
-    : sqlite3_vtab_cursor{}, context_{context}, table_{table} {
+ReadCursor::ReadCursor(ReadContext& context, ReadTable& table) : sqlite3_vtab_cursor{}, context_{context}, table_{table} {
   context_.opened(this);
 }
 
@@ -175,7 +174,8 @@ Result<void> ReadContext::check_readable(const Table& table) const {
   if (reader == nullptr) return fail(Code::internal, "no transaction to read table " + table.name + " in");
   const Timestamp since = table.readable_since(table.rows);
   if (!as_of || as_of >= since) return {};
-  return fail(Code::refused, "table " + table.name + " was made or changed at " + utc(since) + ", after the time asked for", "ask for a later time");
+  return fail(Code::refused, "table " + table.name + " was made or changed at " + utc(since) + ", after the time asked for",
+              "ask for a later time");
 }
 
 Result<void> ReadCursor::filter(const ReadPlan& plan, std::span<sqlite3_value*> arguments) {
@@ -197,6 +197,7 @@ Result<void> ReadCursor::filter(const ReadPlan& plan, std::span<sqlite3_value*> 
   ahead_ = 0;
   limited_ = false;
   select_.clear();
+  is_filtered_ = false;
   selects_columns_ = false;
   sorts_ = false;
   position_ = begin_ = 0;
@@ -235,7 +236,8 @@ Result<void> ReadCursor::find(const ReadPlan& plan, sqlite3_value** arguments) {
   limited_ = is_limited(plan, arguments);
   if (!limited_ && loop_)
     page_rows_ = static_cast<uint32_t>(std::clamp<size_t>(loop_->rows + loop_->rows / 4, page_rows_, rows_max));
-  const bool spans = index_ == nullptr && !sorts_ && !tokens_ && std::ranges::any_of(pieces_, [](const KeyPiece& piece) { return !piece.point(); });
+  const bool spans = index_ == nullptr && !sorts_ && !tokens_ &&
+                     std::ranges::any_of(pieces_, [](const KeyPiece& piece) { return !piece.point(); });
   select_ = spans ? selection_of(table(), plan, arguments, context_.columns_meet()) : Bytes{};
   selects_columns_ = spans && plan.columns;
   if (!select_.empty() && !plan.filter.empty() && !limited_) ahead_ = pages_ahead;  // few rows a page, if any
@@ -263,19 +265,22 @@ void ReadCursor::spent_since(uint64_t requests, size_t rows) {
 /// Serves the statement from what it has read ahead, or loads the table once it has come back often enough. False: the pieces are to be read.
 Result<bool> ReadCursor::filter_at_hand() {
   TableCache* const cache = this->cache();
-  const bool computes = plan_->path.kind == KeyPath::Kind::index && std::ranges::any_of(plan_->path.parts, [](const KeyColumn& part) { return !part.expression.empty(); });
+  const bool computes = plan_->path.kind == KeyPath::Kind::index &&
+                        std::ranges::any_of(plan_->path.parts, [](const KeyColumn& part) { return !part.expression.empty(); });
   if (cache == nullptr || computes || tokens_) return false;
   cache->want(*plan_);
   if (auto current = cache->catch_up(reader()); !current) return std::unexpected(current.error());
   if (!cache->loaded(reader())) {
     if (const auto served = filter_by_subset(); !served || *served) return served;
     if (const auto served = filter_by_window(); !served || *served) return served;
-    if (auto slice = pieces_.size() == 1 && may_batch() ? loop().batcher.take(reader(), pieces_.front()) : std::nullopt; slice && !slice->rest) {
+    if (auto slice = pieces_.size() == 1 && may_batch() ? loop().batcher.take(reader(), pieces_.front()) : std::nullopt;
+        slice && !slice->rest) {
       show(*std::move(slice));
       return true;
     }
     const bool stops_early = plan_->rows_wanted > 0 || plan_->limit >= 0;
-    const auto loaded = cache->load(reader(), *plan_, (plan_->whole() && !plan_->narrowing && !stops_early) || goes_through_all());
+    const auto loaded =
+        cache->load(reader(), *plan_, (plan_->whole() && !plan_->narrowing && !stops_early) || goes_through_all());
     if (!loaded || !*loaded) return loaded;
   }
   if (auto found = filter_by_cache(*cache); !found) return std::unexpected(found.error());
@@ -340,13 +345,15 @@ Result<void> ReadCursor::next_page() {
 }
 
 Result<void> ReadCursor::read_piece() {
+  is_filtered_ = false;
   if (tokens_ && !pieces_.back().point()) {
     std::ranges::reverse(pieces_);
     auto found = find_matches();
     std::ranges::reverse(pieces_);
     return found;
   }
-  if (const auto batched = rest_ ? false : locks_page() ? read_list_to_lock() : read_batched(); !batched || *batched) return batched ? Result<void>{} : std::unexpected(batched.error());
+  if (const auto batched = rest_ ? false : locks_page() ? read_list_to_lock() : read_batched(); !batched || *batched)
+    return batched ? Result<void>{} : std::unexpected(batched.error());
   const uint64_t before = reader().requests();
   auto done = !rest_ && pieces_.back().point() ? read_points() : read_span();
   spent_since(before, size());
@@ -455,12 +462,15 @@ Result<void> ReadCursor::read_span() {
     rest_ = env::KeySpan{std::move(pieces_.back().start), std::move(pieces_.back().end)};
     pieces_.pop_back();
   }
-  if (passed_ < offset_end_ && index_ != nullptr) page_rows_ = static_cast<uint32_t>(std::min<size_t>(page_rows_, offset_end_ - passed_));
-  auto page = reader().scan({.span = std::move(*rest_), .reverse = plan_->reverse, .rows_max = page_rows_, .ahead = ahead_, .select = select_});
+  if (passed_ < offset_end_ && index_ != nullptr)
+    page_rows_ = static_cast<uint32_t>(std::min<size_t>(page_rows_, offset_end_ - passed_));
+  auto page = reader().scan(
+      {.span = std::move(*rest_), .reverse = plan_->reverse, .rows_max = page_rows_, .ahead = ahead_, .select = select_});
   rest_.reset();
   if (!page) return std::unexpected(page.error());
   if (page->rest && page->rows.size() < page_rows_) context_.cache_resources.work += rows_max;  // the range has dropped many
   page_->read = std::move(page->rows);
+  is_filtered_ = !select_.empty() && reader().own().empty();
   page_->some_columns = selects_columns_;
   rest_ = std::move(page->rest);
   grow_pages();
@@ -518,7 +528,11 @@ Result<void> ReadCursor::add_page() {
     rest_ = end.empty() ? env::point_span(start) : env::KeySpan{std::move(start), std::move(end)};
   }
   TotalsRead& totals = *context_.totals;
-  auto page = reader().scan({.span = *std::exchange(rest_, {}), .reverse = false, .rows_max = totals_page, .ahead = totals_ahead, .select = totals.select});
+  auto page = reader().scan({.span = *std::exchange(rest_, {}),
+                             .reverse = false,
+                             .rows_max = totals_page,
+                             .ahead = totals_ahead,
+                             .select = totals.select});
   if (!page) return std::unexpected(page.error());
   rest_ = std::move(page->rest);
   for (const auto& answer : page->rows)

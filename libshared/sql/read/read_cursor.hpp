@@ -1,14 +1,14 @@
 // A cursor of a read table: pages of rows or index entries, decoded column by column as SQLite asks.
 #pragma once
 
+#include <sqlite3.h>
+
 #include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <span>
 #include <vector>
-
-#include <sqlite3.h>
 
 #include "base/result.hpp"
 #include "codec/row.hpp"
@@ -36,6 +36,12 @@ class ReadCursor : public sqlite3_vtab_cursor {
   /// The same in the most frequent case, and quicker: a cell of the row at hand that is not NULL. False: column() has to tell.
   bool read_cell(size_t position, ValueView& value);
   Result<int64_t> rowid();
+  /// True if the ranges have applied the plan's filter to the present page (BI7).
+  bool is_filtered() const { return is_filtered_ || adds_up_; }
+  /// The same for all pages that are still to come.
+  bool stays_filtered() const { return is_filtered() && !context_.learns(filters_ > 1); }
+  /// True if the rows come from a loaded table, which has applied the terms of the plan's key.
+  bool is_from_cache() const { return page_->cached != nullptr; }
 
  private:
   const Table& table() const { return *table_.table; }
@@ -46,14 +52,16 @@ class ReadCursor : public sqlite3_vtab_cursor {
   bool locks_page() const { return context_.locks_several && context_.locks != env::LockMode::none; }
   env::LockMode lock_mode() const { return context_.changes == table().id ? context_.change_mode : context_.locks; }
   /// As far as can be told by now.
-  bool reads_nothing_else() const { return context_.one_query && context_.cursors.size() == 1 && filters_ == 1 && pieces_.empty(); }
+  bool reads_nothing_else() const {
+    return context_.one_query && context_.cursors.size() == 1 && filters_ == 1 && pieces_.empty();
+  }
   Result<std::vector<std::optional<Bytes>>> read_rows(const std::vector<Bytes>& keys);
   Result<std::vector<std::optional<Bytes>>> read_columns(const std::vector<Bytes>& keys);
 
   // Where rows are: in a page just read, or in the statement's cache.
   size_t size() const { return std::min(end_, page_->size()); }
   const env::KeyValue& at(size_t i) const { return page_->cached ? (*page_->cached)[page_->picks[i]] : page_->read[i]; }
-  bool has_row(size_t i) const;            // the row itself, not only its index entry
+  bool has_row(size_t i) const;  // the row itself, not only its index entry
   BytesView row_key_at(size_t i) const;
   BytesView row_value_at(size_t i) const;  // only when has_row()
 
@@ -126,21 +134,22 @@ class ReadCursor : public sqlite3_vtab_cursor {
   const Index* index_ = nullptr;  // entries of it are read; nullptr: rows
   bool lacks_entries_ = false;    // the plan's index is younger than what is read
 
-  std::vector<KeyPiece> pieces_;  // still to be read, the next one last
-  std::optional<env::KeySpan> rest_;  // of the span being read
+  std::vector<KeyPiece> pieces_;          // still to be read, the next one last
+  std::optional<env::KeySpan> rest_;      // of the span being read
   std::shared_ptr<SpilledRows> spilled_;  // of a TableCache: the pieces are read from there
   std::optional<TextQuery> tokens_;       // that rows must have; the pieces that are no points have yet to be searched for them
   size_t matches_max_ = 0;                // of the next search
   uint32_t page_rows_ = 0;
-  size_t passed_ = 0;     // rows, in pages before
-  size_t offset_end_ = 0;  // LIMIT plus a long OFFSET, whose rows SQLite skips without looking at them; zero: there is none
-  uint32_t ahead_ = 0;    // pages
-  bool limited_ = false;  // by LIMIT
-  bool adds_up_ = false;  // see TotalsRead
-  Bytes select_;          // what is asked of spans
+  size_t passed_ = 0;         // rows, in pages before
+  size_t offset_end_ = 0;     // LIMIT plus a long OFFSET, whose rows SQLite skips without looking at them; zero: there is none
+  uint32_t ahead_ = 0;        // pages
+  bool limited_ = false;      // by LIMIT
+  bool adds_up_ = false;      // see TotalsRead
+  Bytes select_;              // what is asked of spans
+  bool is_filtered_ = false;  // the page has only rows that passed it
   bool selects_columns_ = false;  // not all
   bool selects_first_ = false;    // only the first rows in some order
-  bool sorts_ = false;    // rows by columns that SQLite need not have asked for
+  bool sorts_ = false;            // rows by columns that SQLite need not have asked for
 
   std::shared_ptr<ReadPage> page_ = ReadPage::none();  // shared with what the statement remembers, or a JoinWindow
   Bytes lookup_;                // the arguments that led to it, as long as it is the first page; empty: not to be remembered

@@ -13,6 +13,7 @@
 #include "sql/read/ordered_read.hpp"
 #include "sql/read/read_context.hpp"
 #include "sql/read/read_cursor.hpp"
+#include "sql/read/row_checks.hpp"
 #include "sql/read/schema_table.hpp"
 #include "sql/read/volatile_constraints.hpp"
 #include "sql/row/collation_versions.hpp"
@@ -39,25 +40,49 @@ struct VirtualTable : sqlite3_vtab {
   bool only_scans = other_collation_version(*table->table) != nullptr;  // SV5
 };
 
+constexpr uint64_t dropped_between_yields = 4096;
+// A join reads the IN lists of its filter again for each look-up. After so many values, it leaves the long ones to SQLite.
+constexpr uint64_t operands_read_max = 100'000;
+constexpr size_t long_list_max = 1000, short_list_max = 8;
+
 struct TableCursor : ReadCursor {
   using ReadCursor::ReadCursor;
   std::optional<OrderedRead> ordered;  // steers the cursor, if the plan has a SortKeyOrder
-  RowChecks checks;
+  RowChecks checks;                    // BI6
+  RowChecks filter_checks;             // BI7
 
   Result<void> advance() { return ordered ? ordered->next() : next(); }
   bool is_over() { return ordered ? ordered->at_end() : at_end(); }
+  bool has_checks() const { return !checks.empty() || !filter_checks.empty(); }
+  /// Call it after filter(), with the same arguments.
+  void start_checks(ReadContext& context, const Table& table, const ReadPlan& plan, std::span<sqlite3_value*> arguments) {
+    checks.start(table, plan.checks, arguments);
+    filter_checks.clear();
+    if (plan.filter.empty() || is_over() || stays_filtered()) return;
+    const Origin origin = context.columns_meet() ? Origin::tables : Origin::statement;
+    const size_t list_max = context.operands_read < operands_read_max ? long_list_max : short_list_max;
+    for (const FilterTerm& term : plan.filter) {
+      const bool is_of_key = term.argument >= 0 && std::ranges::count(plan.equal, term.argument, &KeyTerm::argument) > 0;
+      if (!is_of_key || !is_from_cache())
+        context.operands_read += filter_checks.add_if_certain(table, term, arguments, origin, list_max);
+    }
+  }
   /// Stays at a row that passes the checks.
-  Result<void> skip_failing(const Table& table) {
+  Result<void> skip_failing(ReadContext& context, const Table& table) {
     const auto value_of = [&](uint32_t id) -> Result<ValueView> {
+      if (ValueView cell; id != rowid_column && read_cell(table.position(id), cell)) return cell;
       if (id != rowid_column) return column(table.position(id));
       const auto number = rowid();
       return number ? Result<ValueView>{*number} : std::unexpected(number.error());
     };
     while (!is_over()) {
-      const auto passes = checks.pass(value_of);
+      auto passes = checks.pass(value_of);
+      if (passes && *passes && !is_filtered()) passes = filter_checks.pass(value_of);
       if (!passes) return std::unexpected(passes.error());
       if (*passes) break;
       if (auto moved = advance(); !moved) return moved;
+      if (++context.rows_dropped % dropped_between_yields != 0) continue;
+      if (auto may = context.cache_resources.yield(); !may) return may;
     }
     return {};
   }
@@ -77,7 +102,9 @@ int report(sqlite3_vtab* vtab, Error error) {
 
 std::string declaration(const Table& table, const SortKeys& sort_keys) {
   std::string sql = "CREATE TABLE x(" + declared_columns(table);
-  const auto hide = [&](std::string_view name, const char* type) { sql += ", " + quote_name(hidden_name(name)) + type + " HIDDEN"; };
+  const auto hide = [&](std::string_view name, const char* type) {
+    sql += ", " + quote_name(hidden_name(name)) + type + " HIDDEN";
+  };
   if (has_key_column(table)) hide(internal::key_column, ""), hide(internal::row_column, "");
   for (const auto& expression : index_expressions(table)) hide(expression.column, " BLOB");  // HIDDEN alone is a numeric type
   for (const SortKey& key : sort_keys.all()) sql += ", " + key.name() + " BLOB HIDDEN";
@@ -116,7 +143,8 @@ int read_best_index(sqlite3_vtab* vtab, sqlite3_index_info* info) {
   const ReadContext& context = *table_of(vtab)->context;
   auto [plan, rows] = plan_read({*table.table, table.paths, table_of(vtab)->sort_keys, info, context.forms, context.hints.get()});
   if (plan.key_order && plan.key_order->nulls_apart) plan_nulls_apart(table, plan);
-  info->idxStr = sqlite3_mprintf("%s", (context.label_plan ? context.label_plan(*table.table, plan) : PathLabel{plan.text, rows}.text()).c_str());
+  info->idxStr = sqlite3_mprintf(
+      "%s", (context.label_plan ? context.label_plan(*table.table, plan) : PathLabel{plan.text, rows}.text()).c_str());
   info->needToFreeIdxStr = 1;
   info->idxNum = static_cast<int>(table.intern(std::move(plan)));
   return info->idxStr != nullptr ? SQLITE_OK : SQLITE_NOMEM;
@@ -138,10 +166,12 @@ int read_filter(sqlite3_vtab_cursor* cursor, int number, const char* label, int 
     return report(cursor->pVtab, can_compute_keys(*table.table).error());
   auto& ordered = self(cursor)->ordered;
   ordered.reset();
-  auto done = plan.key_order ? ordered.emplace(*self(cursor), table, plan).start(arguments) : self(cursor)->filter(plan, arguments);
-  self(cursor)->checks.start(*table.table, plan.checks, arguments);
-  if (done && !plan.checks.empty()) done = self(cursor)->skip_failing(*table.table);
-  if (const ReadContext& context = *table_of(cursor->pVtab)->context; context.log != nullptr && done) {
+  auto done =
+      plan.key_order ? ordered.emplace(*self(cursor), table, plan).start(arguments) : self(cursor)->filter(plan, arguments);
+  ReadContext& context = *table_of(cursor->pVtab)->context;
+  if (done) self(cursor)->start_checks(context, *table.table, plan, arguments);
+  if (done && self(cursor)->has_checks()) done = self(cursor)->skip_failing(context, *table.table);
+  if (context.log != nullptr && done) {
     context.log->count_loop(*table.table, PathLabel::parse(label));
     const auto cache = context.caches.find(table.table);
     if (cache != context.caches.end() && cache->second.loaded(*context.reader)) context.log->loaded.insert(table.table->id);
@@ -151,7 +181,8 @@ int read_filter(sqlite3_vtab_cursor* cursor, int number, const char* label, int 
 int read_next(sqlite3_vtab_cursor* cursor) {
   const WriteBuffer::Past::View view{snapshot_of(cursor)};
   auto done = self(cursor)->advance();
-  if (done && !self(cursor)->checks.empty()) done = self(cursor)->skip_failing(*table_of(cursor->pVtab)->table->table);
+  const VirtualTable& table = *table_of(cursor->pVtab);
+  if (done && self(cursor)->has_checks()) done = self(cursor)->skip_failing(*table.context, *table.table->table);
   return done ? SQLITE_OK : report(cursor->pVtab, std::move(done.error()));
 }
 int read_eof(sqlite3_vtab_cursor* cursor) { return self(cursor)->is_over(); }
@@ -252,7 +283,9 @@ Result<void> ReadTables::use_schema(std::shared_ptr<const Schema> schema, bool h
 
 Result<void> ReadTables::create_all_views() { return impl_->declared->create_all_views(); }
 
-void ReadTables::provide_by(std::function<void(sqlite3*, const std::string&)> provide) { impl_->declared->provide_by(std::move(provide)); }
+void ReadTables::provide_by(std::function<void(sqlite3*, const std::string&)> provide) {
+  impl_->declared->provide_by(std::move(provide));
+}
 
 void ReadTables::forget_views() { impl_->declared->forget_views(); }
 
@@ -303,7 +336,9 @@ void ReadTables::expect_other_values(bool any) { impl_->context.other_values = a
 
 void ReadTables::yield_by(std::function<Result<void>()> yield) { impl_->context.cache_resources.yield = std::move(yield); }
 
-void ReadTables::label_plans(std::function<std::string(const Table&, const ReadPlan&)> label) { impl_->context.label_plan = std::move(label); }
+void ReadTables::label_plans(std::function<std::string(const Table&, const ReadPlan&)> label) {
+  impl_->context.label_plan = std::move(label);
+}
 void ReadTables::use_hints(std::shared_ptr<const PlanHints> hints) { impl_->context.hints = std::move(hints); }
 
 Mechanisms& ReadTables::mechanisms() { return impl_->context.mechanisms; }
@@ -321,7 +356,8 @@ struct ReadTables::Suspended::State {
   void exchange(ReadContext& context) {
     const auto swap = [&](auto... members) { (std::swap(kept.*members, context.*members), ...); };
     using C = ReadContext;
-    swap(&C::error, &C::hints, &C::one_query, &C::forms, &C::other_values, &C::changes, &C::change_mode, &C::locks, &C::locks_several);
+    swap(&C::error, &C::hints, &C::one_query, &C::forms, &C::other_values, &C::changes, &C::change_mode, &C::locks,
+         &C::locks_several);
     swap(&C::snapshot, &C::totals, &C::first, &C::cursors, &C::reopens, &C::caches, &C::subsets, &C::loops, &C::lookups);
     if (kept.forms.unsafe != context.forms.unsafe) turn_off(context.db, context.forms.unsafe);
     std::swap(kept.cache_resources.bytes, context.cache_resources.bytes);

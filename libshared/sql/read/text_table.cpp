@@ -9,6 +9,7 @@
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sqlite_error.hpp"
+#include "sql/read/row_checks.hpp"
 #include "sql/read/text_cursor.hpp"
 #include "sql/read/volatile_constraints.hpp"
 

@@ -8,8 +8,6 @@
 #include "sql/condition/volatile_calls.hpp"
 #include "sql/read/key_ranges.hpp"
 #include "sql/row/rows.hpp"
-#include "sql/row/sqlite_values.hpp"
-#include "sql/row/stable_results.hpp"
 
 namespace ddb::sql {
 
@@ -19,19 +17,6 @@ constexpr int mark_op = SQLITE_INDEX_CONSTRAINT_FUNCTION + 1;
 constexpr int omitted_arguments_max = 16;  // SQLite checks the others in any case
 
 Affinity affinity_by_id(const Table& table, uint32_t column) { return affinity_of(table, {.column = column, .expression = {}}); }
-
-Bytes in_key_order(const ValueView& value, Collation collation) {
-  Bytes bytes;
-  codec::append_key_part(bytes, value, {collation, false});
-  return bytes;
-}
-
-Value with_column_affinity(sqlite3_value* value, Affinity affinity) {
-  const int type = sqlite3_value_type(value);
-  if (affinity >= Affinity::numeric && type == SQLITE_TEXT) return as_number(value);
-  if (affinity == Affinity::text && (type == SQLITE_INTEGER || type == SQLITE_FLOAT)) return text_of_number(value);
-  return to_owned(view_of(value));
-}
 
 }  // namespace
 
@@ -113,45 +98,6 @@ std::vector<FilterTerm> VolatileConstraints::take(bool whole_lists) {
                      .argument = usage.argvIndex - 1});
   }
   return terms;
-}
-
-void RowChecks::start(const Table& table, std::span<const FilterTerm> terms, std::span<sqlite3_value*> arguments) {
-  checks_.clear();
-  for (const FilterTerm& term : terms) {
-    std::vector<Bytes> operands;
-    const auto add = [&](sqlite3_value* value) {
-      if (sqlite3_value_type(value) == SQLITE_NULL && term.op != ConstraintOp::is) return;
-      operands.push_back(in_key_order(to_view(with_column_affinity(value, affinity_by_id(table, term.column))), term.collation));
-    };
-    sqlite3_value* const argument = arguments[static_cast<size_t>(term.argument)];
-    if (term.op == ConstraintOp::in) {
-      sqlite3_value* item = nullptr;
-      for (int rc = sqlite3_vtab_in_first(argument, &item); rc == SQLITE_OK; rc = sqlite3_vtab_in_next(argument, &item))
-        add(item);
-    } else {
-      add(argument);
-    }
-    std::ranges::sort(operands);
-    checks_.push_back({term, std::move(operands)});
-  }
-}
-
-Result<bool> RowChecks::pass(const std::function<Result<ValueView>(uint32_t)>& value_of) const {
-  using enum ConstraintOp;
-  for (const auto& [term, operands] : checks_) {
-    const auto value = value_of(term.column);
-    if (!value) return std::unexpected(value.error());
-    if (operands.empty() || (codec::is_null(*value) && term.op != is)) return false;
-    const Bytes own = in_key_order(*value, term.collation);
-    const Bytes& other = operands.front();
-    const bool holds = term.op == lt   ? own < other
-                       : term.op == le ? own <= other
-                       : term.op == gt ? own > other
-                       : term.op == ge ? own >= other
-                                       : std::ranges::binary_search(operands, own);
-    if (!holds) return false;
-  }
-  return true;
 }
 
 }  // namespace ddb::sql

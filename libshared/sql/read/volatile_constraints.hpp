@@ -1,11 +1,8 @@
 // Comparisons of a column with a volatile operand, which a mark points out (condition/volatile_calls.hpp), in xBestIndex and xFilter: BI6.
 #pragma once
 
-#include <functional>
-#include <span>
 #include <vector>
 
-#include "codec/value.hpp"
 #include "sql/read/read_plan.hpp"
 
 struct sqlite3_context;
@@ -41,24 +38,6 @@ class VolatileConstraints {
 
   sqlite3_index_info& info_;
   std::vector<Marked> usable_;
-};
-
-/// The checks that a cursor makes in SQLite's place.
-class RowChecks {
- public:
-  /// `arguments`: of xFilter. They are copied.
-  void start(const Table& table, std::span<const FilterTerm> terms, std::span<sqlite3_value*> arguments);
-  bool empty() const { return checks_.empty(); }
-  /// `value_of`: a column of the row, by its id.
-  Result<bool> pass(const std::function<Result<codec::ValueView>(uint32_t)>& value_of) const;
-
- private:
-  struct Check {
-    FilterTerm term;
-    std::vector<Bytes> operands;  // as parts of keys, in order; none that can match nothing
-  };
-
-  std::vector<Check> checks_;
 };
 
 }  // namespace ddb::sql
