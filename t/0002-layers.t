@@ -125,6 +125,34 @@ test_expect_success 'only the parsers search SQL text' '
 	test_cmp /dev/null found
 '
 
+# Searches for words by an algorithm, or by the lexer's list of possible names.
+searches_for_words() {
+	lines_outside "$1" '\<((std|ranges)::(search|find_end|contains_subrange)|for_each_name)\(' "$parsers"
+}
+
+# A word too many costs these only time. The list is exact, and should only get shorter.
+test_expect_success 'only the known places search for words' '
+	searches_for_words "$top" | cut -d: -f1 | LC_ALL=C sort >found &&
+	printf "libshared/%s.cpp\n" pg/session/schema_view sql/access/authorizer sql/access/owners sql/optimize/plan_variants \
+		sql/read/declared_relations sql/schema/placeholders sql/schema/schema_part sql/session sql/session/outdated_statement >wanted &&
+	test_cmp wanted found
+'
+
+test_expect_success 'a search for a word is noticed' '
+	is_noticed searches_for_words pg/query/bind/x.cpp "std::ranges::search(text, word)" "std::search(a, b, c, d)" \
+		"sql::for_each_name(text, visit);"
+'
+
+# Moving code into a parser's folder satisfies the searches, but not these counts. t/unit/pg/parse_counts.txt has the ceilings.
+if [ -x "$test_build/unit-pg" ]; then
+	test_expect_success 'no statement is parsed more often than its ceiling' '
+		{ (cd "$top" && "$test_build/unit-pg" --test-case="parse counts*") >out || ! cat out; } &&
+		grep "test cases: *1 |" out
+	'
+else
+	test_skip 'no statement is parsed more often than its ceiling' 'make build/unit-pg'
+fi
+
 test_expect_success 'a search in SQL text is noticed' '
 	is_noticed searches_in_sql pg/query/bind/x.cpp "x.contains(\"pg_call(\")" "x->starts_with(\"SELECT \")" "x.rfind(\" AS \")" \
 		"view.sql.contains(mark)" "to_lower(one.sql()).find(name)" "s.text.ends_with(word)"

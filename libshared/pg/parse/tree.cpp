@@ -17,6 +17,7 @@
 #include "pg/parse/scan.hpp"
 #include "pg/type/utf8.hpp"
 #include "sql/parse/foreign_messages.hpp"
+#include "sql/parse/parse_counts.hpp"
 
 static_assert(PG_VERSION_NUM >= 150000 && PG_VERSION_NUM < 180000,
               "ddb reads the trees of libpg_query 15 to 17: install one of these");
@@ -90,6 +91,7 @@ size_t tokens_scanned(const std::string& text) {
 /// The library writes its tree recursively and without a limit: 1 + 1 + ... is as deep as it is long. Only pages that are used cost memory.
 PgQueryParseResult parse_on_own_stack(const std::string& text, size_t tokens) {
   constexpr size_t shallow_tokens = 400, bytes_per_token = 256, bytes_besides = 256 << 10;
+  ++sql::parse_counts.grammar_runs;
   if (tokens <= shallow_tokens) return pg_query_parse(text.c_str());
   namespace context = boost::context;
   PgQueryParseResult result{};

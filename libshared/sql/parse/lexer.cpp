@@ -1,14 +1,14 @@
 #include "sql/parse/lexer.hpp"
 
+#include "sql/parse/parse_counts.hpp"
+
 namespace ddb::sql {
 namespace {
 
 bool is_space(char c) { return c == ' ' || (c >= '\t' && c <= '\r' && c != '\v'); }
 bool is_hex(char c) { return is_digit(c) || (lower(c) >= 'a' && lower(c) <= 'f'); }
 /// Letters, digits, _, $ and every byte of a multi-byte character.
-bool is_word(char c) {
-  return (lower(c) >= 'a' && lower(c) <= 'z') || is_digit(c) || c == '_' || c == '$' || (c & 0x80) != 0;
-}
+bool is_word(char c) { return (lower(c) >= 'a' && lower(c) <= 'z') || is_digit(c) || c == '_' || c == '$' || (c & 0x80) != 0; }
 
 /// Length of the operator at the start of `text`; zero: none starts so.
 size_t symbol_size(std::string_view text) {
@@ -102,7 +102,10 @@ Token Lexer::parameter() {
 
 [[gnu::flatten]] Token Lexer::next() {
   skip_space();
-  if (at_ >= text_.size()) return {TokenKind::end, text_.size(), 0};
+  if (at_ >= text_.size()) {
+    ++parse_counts.lexer_runs;
+    return {TokenKind::end, text_.size(), 0};
+  }
   const std::string_view rest = text_.substr(at_);
   const char c = rest.front();
   const char second = rest.size() > 1 ? rest[1] : '\0';

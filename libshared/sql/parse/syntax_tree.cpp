@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/parse/parse_counts.hpp"
 #include "sql/parse/syntax_parser.hpp"
 
 namespace ddb::sql {
@@ -67,6 +68,7 @@ std::vector<const SyntaxNode*> SyntaxNode::operands(NodeKind connective) const {
 }
 
 SyntaxTree::SyntaxTree(const ParsedStatement& s) : nodes_{parse_nodes(s)}, owners_(s.tokens.size()) {
+  ++parse_counts.syntax_trees;
   for (SyntaxNode& node : nodes_) {
     if (node.is(NodeKind::table) && node.span.first == node.token) node.common_table = bind_common_table(s, node);
     size_t token = node.span.first;

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "sql/parse/head.hpp"
+#include "sql/parse/parse_counts.hpp"
 #include "sql/parse/sqlite_error.hpp"
 #include "sql/parse/table_collations.hpp"
 #include "sql/row/limited_change.hpp"
@@ -53,6 +54,7 @@ int prepare_with_library(sqlite3* db, std::string_view sql, unsigned flags, sqli
   if (is_nested_too_deeply(sql)) return prepare_with_library(db, failing_query("parser stack overflow"), flags, statement);
   add_collations_of_table(db, sql);
   for (Error last;;) {
+    ++parse_counts.prepares;
     const int code = sqlite3_prepare_v3(db, sql.data(), static_cast<int>(sql.size()), flags, statement, tail);
     if (code == SQLITE_OK) return code;
     const FunctionLibrary library = library_in_use;

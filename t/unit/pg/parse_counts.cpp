@@ -1,0 +1,56 @@
+// How often a new statement is parsed. parse_counts.txt has the ceilings, and DDB_REWRITE=1 sets them to the present counts.
+#include "sql/parse/parse_counts.hpp"
+
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+
+#include <array>
+#include <fstream>
+#include <sstream>
+
+#include "unit/pg/talk.hpp"
+#include "unit/support/setting.hpp"
+
+namespace ddb::pg::parse_count_tests {
+
+constexpr const char* ceilings_path = "t/unit/pg/parse_counts.txt";
+constexpr std::array count_names{"runs of PostgreSQL's parser", "runs of the lexer", "syntax trees", "prepares"};
+using Counts = std::array<uint64_t, count_names.size()>;
+
+/// Runs the statement with two values for {}, and counts the second: the first also reads the schema.
+Counts counts_of(Talk& talk, const std::string& statement) {
+  REQUIRE(does(talk, fmt::format(fmt::runtime(statement), 1)));
+  sql::parse_counts = {};
+  REQUIRE(does(talk, fmt::format(fmt::runtime(statement), 2)));
+  const auto [grammar_runs, lexer_runs, syntax_trees, prepares] = sql::parse_counts;
+  return {grammar_runs, lexer_runs, syntax_trees, prepares};
+}
+
+TEST_CASE("parse counts: no statement is parsed more often than its ceiling") {
+  const bool rewrites = test::setting("DDB_REWRITE", 0) != 0;
+  std::ifstream file{ceilings_path};
+  Talk talk;
+  std::string rewritten;
+  Counts totals{};
+  for (std::string line; std::getline(file, line); rewritten += line + "\n") {
+    if (line.empty() || line.starts_with("--")) continue;
+    std::istringstream fields{line};
+    Counts ceilings{};
+    for (uint64_t& ceiling : ceilings) fields >> ceiling;
+    std::string statement;
+    if (!std::getline(fields >> std::ws, statement)) {
+      REQUIRE(does(talk, line));
+      continue;
+    }
+    const Counts counts = counts_of(talk, statement);
+    for (size_t i = 0; i < counts.size(); ++i) {
+      totals[i] += counts[i];
+      if (!rewrites) CHECK_MESSAGE(counts[i] <= ceilings[i], std::string{count_names[i]} << " of " << statement);
+    }
+    line = fmt::format("{:3}  {}", fmt::join(counts, " "), statement);
+  }
+  for (size_t i = 0; i < totals.size(); ++i) CHECK_MESSAGE(totals[i] > 0, "nothing counts " << std::string{count_names[i]});
+  if (rewrites) std::ofstream{ceilings_path} << rewritten;
+}
+
+}  // namespace ddb::pg::parse_count_tests
