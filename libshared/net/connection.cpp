@@ -533,6 +533,11 @@ bool Connection::encrypted() const { return impl_->secured != nullptr; }
 const std::optional<proto::PeerIdentity>& Connection::party() const { return impl_->party; }
 void Connection::limit_frames(uint32_t bytes_max) { impl_->reader.limit(bytes_max); }
 
+Address Connection::own_address() const {
+  boost::system::error_code ignored;  // a socket that is dead already says so when it is read
+  return address_of(impl_->socket.local_endpoint(ignored));
+}
+
 std::string Connection::local_user() const {
   ucred who{};
   socklen_t size = sizeof who;

@@ -75,6 +75,7 @@ class Connection {
   bool open() const;
   size_t output_bytes() const;      // queued, not yet taken by the kernel: for senders that pace themselves
   const std::string& peer() const;  // "host:port"
+  Address own_address() const;      // of this end
 
   bool encrypted() const;
   /// By the certificate that the peer has shown; nullopt: it has shown none.

@@ -70,6 +70,13 @@ Backend::~Backend() = default;
 
 Dispatcher& Backend::dispatcher() { return *parts_; }
 
+void Backend::set_addresses(const net::Address& client, const net::Address& server) {
+  Settings& settings = parts_->state.settings;
+  settings.initialize("ddb.client_port", std::to_string(client.port));
+  settings.initialize("ddb.server_address", server.host);
+  settings.initialize("ddb.server_port", std::to_string(server.port));
+}
+
 void Backend::feed(BytesView bytes) { parts_->conversation.reader().feed(bytes); }
 
 size_t Backend::waiting() const { return parts_->conversation.reader().waiting(); }

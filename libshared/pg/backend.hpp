@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 
+#include "net/address.hpp"
 #include "pg/session/notifications.hpp"
 #include "pg/session/state.hpp"
 
@@ -18,6 +19,8 @@ class Backend {
   explicit Backend(Surroundings surroundings);
   ~Backend();
 
+  /// Notes the two ends of a TCP connection, for inet_server_addr() and the like.
+  void set_addresses(const net::Address& client, const net::Address& server);
   void feed(BytesView bytes);
   size_t waiting() const;
   bool welcomed() const;  // the client has logged in

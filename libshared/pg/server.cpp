@@ -73,6 +73,7 @@ class Server::Impl::Client : public std::enable_shared_from_this<Client> {
                   .full = full,
                   .gate = server.options.gate}} {
     server_.surplus += full_ ? 1 : 0;
+    if (const auto peer = net::parse_address(connection_->peer()); peer && !peer->is_local()) backend_.set_addresses(*peer, connection_->own_address());
   }
 
   void start() {

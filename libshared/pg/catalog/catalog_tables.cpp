@@ -34,7 +34,6 @@ constexpr int64_t heap = 2;
 constexpr int64_t other_databases = 15'000;
 constexpr int64_t oid_of_class = 1259, oid_of_attrdef = 2604, oid_of_namespace = 2615, oid_of_rewrite = 2618;
 constexpr int64_t oid_of_collation = 3456, oid_of_type = 1247, oid_of_proc = 1255, oid_of_constraint = 2606;
-constexpr int64_t rule_oids = int64_t{1} << 28;  // of views
 
 /// Years before 1 and after 9999 are without their rank.
 std::string shown_bound(const Partition& partition) {

@@ -24,6 +24,7 @@ constexpr int64_t catalog_namespace = 11;
 constexpr int64_t public_namespace = 2200;
 constexpr int64_t information_namespace = 13000;
 constexpr int64_t temporary_namespace = 13100;
+constexpr int64_t rule_oids = int64_t{1} << 28;  // the rule of a view has the view's number and this
 constexpr int64_t owner = 10;
 constexpr int64_t open_database = 5;  // that the client has connected to
 

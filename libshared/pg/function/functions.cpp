@@ -11,6 +11,7 @@
 #include "pg/catalog/constraints.hpp"
 #include "pg/catalog/domain_columns.hpp"
 #include "pg/catalog/environment.hpp"
+#include "pg/catalog/values.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/shown_routine.hpp"
 #include "pg/function/aggregate.hpp"
@@ -330,13 +331,25 @@ void constraint_definition(const Call& call) {
     for (const DomainView::Check& check : domain.checks)
       if (check.oid == call.integer(0)) return give_definition(call, check.text);
 }
-void give_view_definition(const Call& call) {
+/// Of a view or a materialized view.
+std::optional<std::string> view_definition(const Call& call, int64_t number) {
   const auto schema = call.schema();
+  const auto shown = [&](const sql::View& view) {
+    return shown_to(view_query(view, *schema, call.zone()), *schema, search_path(call));
+  };
   for (const auto& [id, view] : schema->views)
-    if (oid_of(id) == call.integer(0)) return give_definition(call, view_query(view, *schema, call.zone()));
-  const auto name = relation_name(*schema, call.integer(0));
-  if (const sql::View* const query = name ? find_query(*schema, *name) : nullptr)
-    give_definition(call, view_query(*query, *schema, call.zone()));
+    if (oid_of(id) == number) return shown(view);
+  const auto name = relation_name(*schema, number);
+  const sql::View* const query = name ? find_query(*schema, *name) : nullptr;
+  return query != nullptr ? std::optional{shown(*query)} : std::nullopt;
+}
+/// pg_rewrite lists only the rules that make views.
+void rule_definition(const Call& call, int64_t rule, bool pretty) {
+  const auto schema = call.schema();
+  const auto name = relation_name(*schema, rule - catalog::rule_oids);
+  if (const auto query = name ? view_definition(call, rule - catalog::rule_oids) : std::nullopt)
+    call.give(fmt::format("CREATE RULE \"_RETURN\" AS\n    ON SELECT TO {} DO INSTEAD {}",
+                          shown_place(place_of(*schema, *name), !pretty || !is_in_path(call, *schema, *name)), *query));
 }
 /// By a name that may have its schema, or else is looked for.
 std::optional<int64_t> find_relation(const Call& call, std::string_view name) {
@@ -374,6 +387,12 @@ bool is_visible_object(const Call& call, uint32_t type) {
   const auto routine = made ? std::nullopt : find_routine(*schema, call.integer(0));
   const std::string name = made ? made->name : routine ? routine->name : domain_name(*schema, type);
   return name.empty() || is_in_path(call, *schema, name);
+}
+bool is_visible_collation(const Call& call, int64_t number) {
+  const auto schema = call.schema();
+  for (const auto& [id, collation] : schema->collations)
+    if (oid_of(id) == number) return is_in_path(call, *schema, collation.name);
+  return true;
 }
 /// Of a number, of f, or of shop.f(int, text). Zero: there is no such function.
 SqlResult<int64_t> function_number(const Call& call, const std::string& text) {
@@ -612,11 +631,6 @@ void current_key(const Call& call) {
   key ? call.give_value(codec::to_view(*key)) : call.fail(sql::from_sql_error(key.error()));
 }
 
-/// NULL on a local socket.
-void client_address(const Call& call) {
-  if (const auto address = call.environment().settings->get("ddb.client_address"); address != "") call.give(address);
-}
-
 void sleep(const Call& call) {
   const double seconds = std::clamp(call.real(0), 0.0, 1e9);
   call.give(call.environment().locks->sleep(std::chrono::duration_cast<Duration>(std::chrono::duration<double>{seconds})));
@@ -725,12 +739,12 @@ constinit const FunctionList of_the_session{
     Function{"pg_table_is_visible", entry<is_visible>},
     Function{"pg_type_is_visible", strict<is_visible_object>},
     Function{"pg_function_is_visible", strict<is_visible_object>},
-    Function{"pg_relation_is_publishable", entry<always<0>>},
+    Function{"pg_collation_is_visible", strict<is_visible_collation>},
     Function{"pg_get_expr", entry<expression>},
     Function{"pg_get_indexdef", entry<index_definition>},
     Function{"pg_index_column_has_property", entry<index_property>},
     Function{"pg_get_constraintdef", entry<constraint_definition>},
-    Function{"pg_get_viewdef", entry<give_view_definition>},
+    Function{"pg_get_viewdef", entry<view_definition>},
     Function{"pg_get_serial_sequence", entry<serial_sequence>},
     Function{"pg_get_statisticsobjdef_columns", entry<always_null>},
     Function{"pg_get_function_result", entry<routine_result>},
@@ -739,10 +753,8 @@ constinit const FunctionList of_the_session{
     Function{"pg_get_functiondef", entry<routine_definition>},
     Function{"pg_get_function_sqlbody", entry<always_null>},
     Function{"pg_get_triggerdef", entry<trigger_definition>},
-    Function{"pg_get_ruledef", entry<always_null>},
-    Function{"pg_partition_ancestors", 1, entry<always_null>},
+    Function{"pg_get_ruledef", strict<rule_definition>},
     Function{"pg_notify", with_effect<entry<notify>>},
-    Function{"pg_tablespace_location", entry<always_null>},
     Function{"pg_advisory_lock", with_effect<strict<lock_when_free<false>>>},
     Function{"pg_advisory_xact_lock", with_effect<strict<lock_when_free<true>>>},
     Function{"pg_try_advisory_lock", with_effect<strict<lock_now<false>>>},
@@ -758,10 +770,6 @@ constinit const FunctionList of_the_session{
     Function{"pg_sleep", with_effect<strict<sleep>>},
     Function{"txid_current", entry<transaction_number>},
     Function{"pg_current_xact_id", entry<transaction_number>},
-    Function{"inet_server_addr", entry<always_null>},
-    Function{"inet_client_addr", entry<client_address>},
-    Function{"pg_postmaster_start_time", entry<now>},
-    Function{"has_parameter_privilege", entry<always<1>>},
     Function{"obj_description", strict<comment<false>>},
     Function{"col_description", strict<comment<true>>},
     Function{"shobj_description", entry<always_null>},

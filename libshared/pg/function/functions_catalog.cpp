@@ -7,6 +7,7 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/information_types.hpp"
+#include "pg/define/materialized.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/shown_expression.hpp"
 #include "pg/function/call.hpp"
@@ -43,6 +44,36 @@ void partition_root(const Call& call) {
   for (const auto& [id, table] : schema->tables)
     if (oid_of(id) == call.integer(0) && (PartitionKey::of(table) || Partition::find(*schema, table.name)))
       if (const sql::Table* const root = schema->find_table(root_of(*schema, table.name))) call.give(oid_of(root->id));
+}
+
+/// The relation comes first, and its root last. One that is neither a partition nor partitioned has none.
+Array partition_ancestors(const Call& call, int64_t relation) {
+  const auto schema = call.schema();
+  const sql::Table* const table = table_of_oid(*schema, relation);
+  if (table == nullptr || oid_of(table->id) != relation) return {};
+  const auto partition = Partition::find(*schema, table->name);
+  if (!partition && !PartitionKey::of(*table)) return {};
+  Array out{std::to_string(relation)};
+  if (!partition) return out;
+  for (const Partition& above : ancestors_of(*schema, *partition)) out.emplace_back(std::to_string(oid_of(above.id)));
+  if (const sql::Table* const root = schema->find_table(partition->root)) out.emplace_back(std::to_string(oid_of(root->id)));
+  return out;
+}
+
+/// True for the permanent tables of users.
+std::optional<bool> is_publishable(const Call& call, int64_t relation) {
+  const auto schema = call.schema();
+  if (!relation_name(*schema, relation)) return std::nullopt;
+  const sql::Table* const table = table_of_oid(*schema, relation);
+  return table != nullptr && oid_of(table->id) == relation && table->id < temporary_ids &&
+         table->identity.kind != sql::ObjectKind::sequence && find_query(*schema, table->name) == nullptr;
+}
+
+/// Only the built-in tablespaces exist, and they have no location of their own. Zero means the database's.
+SqlResult<std::string> tablespace_location(int64_t number) {
+  constexpr int64_t pg_default = 1663, pg_global = 1664;
+  if (number == 0 || number == pg_default || number == pg_global) return "";
+  return refuse(SqlState::undefined_object, fmt::format("tablespace with OID {} does not exist", number));
 }
 
 /// pg_regrole(name) is its number, and the other way round.
@@ -92,7 +123,6 @@ void log_position(const Call& call) {
 
 constinit const FunctionList catalog_functions{
     // These kinds of objects lie only in pg_catalog here.
-    Function{"pg_collation_is_visible", strict<always<1>>},
     Function{"pg_conversion_is_visible", strict<always<1>>},
     Function{"pg_opclass_is_visible", strict<always<1>>},
     Function{"pg_operator_is_visible", strict<always<1>>},
@@ -108,6 +138,9 @@ constinit const FunctionList catalog_functions{
     Function{"pg_acl_parts", 2, strict<acl_parts>},
     Function{"pg_get_partition_constraintdef", strict<partition_condition_words>},
     Function{"pg_partition_root", strict<partition_root>},
+    Function{"pg_partition_ancestors", strict<partition_ancestors>},
+    Function{"pg_relation_is_publishable", strict<is_publishable>},
+    Function{"pg_tablespace_location", strict<tablespace_location>},
     Function{"pg_get_partkeydef", strict<partition_key_words>},
     Function{"pg_current_wal_lsn", entry<log_position>},
     Function{"pg_lsn", 1, strict<log_position>},

@@ -3,16 +3,32 @@
 
 #include <algorithm>
 
+#include "gateway/sessions.hpp"
 #include "keeper/space.hpp"
 #include "pg/catalog/catalog.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/function/call.hpp"
 #include "pg/type/array.hpp"
+#include "pg/type/scan.hpp"
 #include "sql/parse/sql_error.hpp"
 
 namespace ddb::pg {
 
 namespace {
+
+const int64_t process_start_microseconds = gateway::unix_microseconds();
+
+auto process_start() { return timestamp_text(process_start_microseconds - unix_microseconds_at_2000, true); }
+
+/// The settings with the ends of the connection are empty on a local socket.
+std::optional<std::string> connection_setting(const Call& call, std::string_view name) {
+  auto value = call.environment().settings->get(name);
+  return value != "" ? value : std::nullopt;
+}
+auto client_address(const Call& call) { return connection_setting(call, "ddb.client_address"); }
+auto server_address(const Call& call) { return connection_setting(call, "ddb.server_address"); }
+auto client_port(const Call& call) { return number_in<int64_t>(connection_setting(call, "ddb.client_port").value_or("")); }
+auto server_port(const Call& call) { return number_in<int64_t>(connection_setting(call, "ddb.server_port").value_or("")); }
 
 template <bool ends>
 void signal_client(const Call& call, int64_t process) {
@@ -113,8 +129,11 @@ constinit const FunctionList client_functions{
     Function{"pg_tablespace_size", strict<tablespace_size>},
     Function{"pg_my_temp_schema", entry<temporary_namespace_oid>},
     Function{"pg_is_other_temp_schema", strict<always<0>>},
-    Function{"inet_server_port", entry<always_null>},
-    Function{"inet_client_port", entry<always_null>},
+    Function{"inet_client_addr", entry<client_address>},
+    Function{"inet_server_addr", entry<server_address>},
+    Function{"inet_client_port", entry<client_port>},
+    Function{"inet_server_port", entry<server_port>},
+    Function{"pg_postmaster_start_time", entry<process_start>},
     Function{"pg_stat_statements_reset", entry<reset_statements>},
     Function{"pg_blocking_pids", strict<blocking_pids>},
     Function{"pg_isolation_test_session_is_blocked", strict<session_is_blocked>},

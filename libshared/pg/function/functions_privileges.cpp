@@ -86,6 +86,13 @@ class PrivilegeQuestion {
     return any_listed(static_cast<sql::Rightset>(sql::Right::usage), [&](sql::Right, bool option) { return has_all || !option; });
   }
 
+  /// GRANT on a parameter is refused, so only superusers have these rights.
+  Answer on_parameter() const {
+    for (const auto& [word, option] : listed())
+      if (word != "set" && word != "alter system") refuse_word(word);
+    return rights_on(*schema_).everything();
+  }
+
   Answer on_schema() const {
     const std::string name = call_.text(object_);
     auto scope = is_oid() ? std::nullopt : sql::find_scope(*schema_, name);
@@ -169,9 +176,11 @@ class PrivilegeQuestion {
     std::string_view list = text;
     do {
       std::string_view item = trimmed(take_while(list, [](char c) { return c != ','; }));
-      const std::string_view word = take_while(item, is_ascii_letter);
-      if (!item.empty() && item != " with grant option" && item != " with admin option") refuse_word(text);
-      out.emplace_back(word == "temp" ? "temporary" : word, !item.empty());
+      constexpr std::string_view grant_option = " with grant option", admin_option = " with admin option";
+      static_assert(grant_option.size() == admin_option.size());
+      const bool has_option = item.ends_with(grant_option) || item.ends_with(admin_option);
+      if (has_option) item.remove_suffix(grant_option.size());
+      out.emplace_back(item == "temp" ? "temporary" : item, has_option);
     } while (take_prefix(list, ","));
     return out;
   }
@@ -308,6 +317,7 @@ constinit const FunctionList privilege_functions{
     Function{"has_schema_privilege", strict<ask_privilege<&PrivilegeQuestion::on_schema>>},
     Function{"has_database_privilege", strict<ask_privilege<&PrivilegeQuestion::on_database>>},
     Function{"has_language_privilege", strict<ask_privilege<&PrivilegeQuestion::on_type>>},
+    Function{"has_parameter_privilege", strict<ask_privilege<&PrivilegeQuestion::on_parameter>>},
     Function{"pg_has_role", strict<ask_privilege<&PrivilegeQuestion::on_role>>},
     Function{"row_security_active", strict<ask_privilege<&PrivilegeQuestion::has_policies, 0>>},
     Function{"pg_relation_is_updatable", strict<relation_is_updatable>},

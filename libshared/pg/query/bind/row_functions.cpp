@@ -97,7 +97,9 @@ class FunctionSource {
     if (range_["coldeflist"])
       stop("42601", "a column definition list is only allowed for functions returning \"record\"", given.offset());
     const auto known = signatures_of(name);
-    if (!name.empty() && known.empty() && describe(name, given)) return pass_to_sqlite(bind_arguments(binder_, given, scope_));
+    // Stored views read pg_partition_ancestors as a table of SQLite's, which release 0.5.0 can do too.
+    const bool may_be_table = known.empty() || name == "pg_partition_ancestors";
+    if (!name.empty() && may_be_table && describe(name, given)) return pass_to_sqlite(bind_arguments(binder_, given, scope_));
     if (known.empty() || known.front().role != Role::rows) {
       const Value value = resolved(binder_, binder_.expression(given, scope_));
       return add_rows({{value}, {{"", value.kind}}}, given);

@@ -632,6 +632,9 @@ constexpr std::string_view scalar_lines[]{
     "nextval currval(text) int8",
     "lastval() int8",
     "setval(text, int8, bool?) int8",
+    "nextval currval(regclass) int8 = $N(pg_regclass($1))",
+    "setval(regclass, int8) int8 = setval(pg_regclass($1), $2)",
+    "setval(regclass, int8, bool) int8 = setval(pg_regclass($1), $2, $3)",
     // The session. What returns void in PostgreSQL returns an empty text.
     "version current_query() text",
     "current_database current_schema() name",
@@ -821,6 +824,7 @@ constexpr std::string_view rows_lines[]{
     "json_each_text(json) key text, value text = pg_json_keys; pg_json_value_texts",
     "jsonb_each_text(jsonb) key text, value text = pg_json_keys(pg_jsonb($1)); pg_json_value_texts(pg_jsonb($1))",
     "pg_listening_channels() text",
+    "pg_partition_ancestors(regclass) relid regclass",
     "skeys(hstore) text = akeys",
     "svals(hstore) text = avals",
     "each(hstore) key text, value text = akeys; avals",

@@ -101,7 +101,7 @@ constexpr std::string_view missing_functions =
     "pg_indexam_has_property pg_indexam_progress_phasename pg_is_wal_replay_paused pg_last_committed_xact pg_lock_status "
     "pg_log_backend_memory_contexts pg_logical_* pg_ls_* pg_lsn* pg_mcv_list_in pg_mcv_list_items pg_mcv_list_out "
     "pg_mcv_list_recv pg_mcv_list_send pg_ndistinct_in pg_ndistinct_out pg_ndistinct_recv pg_ndistinct_send pg_nextoid "
-    "pg_node_tree_in pg_node_tree_out pg_node_tree_recv pg_node_tree_send pg_options_to_table pg_partition_ancestors "
+    "pg_node_tree_in pg_node_tree_out pg_node_tree_recv pg_node_tree_send pg_options_to_table "
     "pg_partition_tree pg_prepared_statement pg_prepared_xact pg_promote pg_read_binary_file pg_read_file pg_read_file_old "
     "pg_relation_filenode pg_relation_filepath pg_reload_conf pg_replication_* pg_rotate_logfile pg_rotate_logfile_old "
     "pg_safe_snapshot_blocking_pids pg_sequence_last_value pg_sequence_parameters pg_settings_get_flags "
