@@ -2,9 +2,11 @@
 
 functions.py POSTGRESQL DDB CALLS [PATTERN]
 
-Each gets at most CALLS calls. A line has a verdict and a signature. Standard error has the calls that differ.
+Each gets at most CALLS calls, or else those of with_state.py.
+A line has a verdict and a signature. Standard error has the calls that differ.
 
   refused     all calls got 0A000
+  not run     it needs state, and with_state.py has no case for it; only its type was compared
   partly      some did, and the others are equal
   lenient     ddb has an answer, or another error, where PostgreSQL refuses the values
   retyped     the values are equal, and their type is not
@@ -14,6 +16,7 @@ Each gets at most CALLS calls. A line has a verdict and a signature. Standard er
 import itertools
 import random
 import re
+import socket
 import sys
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -21,6 +24,7 @@ from typing import Any
 
 import psycopg2
 import samples
+import with_state
 
 FUNCTIONS = """
 SELECT proname, array_to_string(ARRAY(SELECT typname FROM unnest(proargtypes) WITH ORDINALITY a(t, n)
@@ -39,7 +43,7 @@ UNION SELECT 'text', typname FROM pg_type WHERE typnamespace = 11 AND typtype IN
 ORDER BY 1, 2
 """
 
-# These tell about the server or the moment. Like volatile functions they are never run: only their types are compared.
+# These tell about the server or the moment. Like volatile functions they get no sample values.
 OF_THE_SERVER = re.compile(
     r"pg_(?!typeof|size_|encoding_|char_to|lsn_|client_enc|collation_for).*|txid_.*|has_.*|inet_(client|server)_.*|.*_description"
     r"|now|(statement|transaction)_timestamp|version|current_database|mxid_age|row_security_active"
@@ -54,7 +58,7 @@ class Entry:
     name: str
     types: list[str]
     query: str  # with {0} and so on for the arguments
-    is_run: bool = True
+    takes_samples: bool = True  # otherwise `query` returns no row, and shows only the type
     over_rows: range = range(0)  # the arguments that are columns
 
     def signature(self) -> str:
@@ -104,8 +108,8 @@ def function_entry(row: tuple[str, ...]) -> Entry:
     if kind == "w":
         return Entry(name, types, f"SELECT {call} OVER (ORDER BY column1) FROM {{rows}}", True, range(name != "ntile"))
     query = f"SELECT {call}" if result != "record" else f"SELECT * FROM {call}" + " t(a int, b text)" * (has_columns == "f")
-    is_run = volatility != "v" and not OF_THE_SERVER.fullmatch(name) and not (name == "age" and len(types) == 1)
-    return Entry(name, types, query if is_run else query + " LIMIT 0", is_run)
+    needs_state = volatility == "v" or OF_THE_SERVER.fullmatch(name) or (name == "age" and len(types) == 1)
+    return Entry(name, types, query + " LIMIT 0" if needs_state else query, not needs_state)
 
 
 def entries(cursor: Any) -> Iterator[Entry]:
@@ -126,16 +130,22 @@ def answer(cursor: Any, query: str) -> Answer:
         if error.pgcode is None:
             raise ConnectionError(query) from error
         return f"{error.pgcode} {error.diag.message_primary}"
+    if cursor.description is None:
+        return [], []
     return [min(column.type_code, 10000) for column in cursor.description], cursor.fetchall()
 
 
 def verdict_on(entry: Entry, model: Any, ddb: Any, count: int) -> str:
     found = []
-    for query in dict.fromkeys(itertools.islice(entry.calls(), count if entry.is_run else 1)):
+    sampled = dict.fromkeys(itertools.islice(entry.calls(), count if entry.takes_samples else 1))
+    cases = [] if entry.takes_samples else list(with_state.queries(entry.name, entry.types))
+    for query in *sampled, *cases:
         got = answer(ddb, query)
         if got[:5] == "0A000" and not found:
             return "refused"
         wanted = answer(model, query)
+        if query in cases and isinstance(wanted, str) and "unheard of" not in query:
+            raise ValueError(f"a case fails in PostgreSQL: {query}: {wanted}")
         if got[:5] == wanted[:5]:
             verdict = "equal"
         elif got[:5] == "0A000":
@@ -147,7 +157,12 @@ def verdict_on(entry: Entry, model: Any, ddb: Any, count: int) -> str:
         if verdict not in ("equal", *found):
             print(verdict, entry.signature(), query, wanted, got, sep="\t", file=sys.stderr)
         found.append(verdict)
-    return max(found, key=VERDICTS.index)
+    worst = max(found, key=VERDICTS.index)
+    if cases and found[1:] == ["partly"] * len(cases):
+        return "refused"
+    if not entry.takes_samples and not cases:
+        return "not run" if worst == "equal" else f"not run, {worst}"
+    return worst
 
 
 def connect(address: str) -> Any:
@@ -155,10 +170,16 @@ def connect(address: str) -> Any:
     connection.autocommit = True
     for command in ("DROP DATABASE IF EXISTS", "CREATE DATABASE"):
         connection.cursor().execute(f"{command} inventory")
+    for role in with_state.ROLES:
+        connection.cursor().execute(f"DROP ROLE IF EXISTS {role}")
     connection = psycopg2.connect(address, dbname="inventory", options="-c timezone=America/New_York")
     connection.autocommit = True
-    connection.cursor().execute(samples.SET_UP)
-    return connection.cursor()
+    cursor = connection.cursor()
+    cursor.execute(samples.SET_UP)
+    cursor.execute(with_state.SET_UP)
+    with socket.socket(fileno=socket.dup(connection.fileno())) as ends:
+        cursor.execute(f"SET test.client_port = {ends.getsockname()[1]}; SET test.server_port = {ends.getpeername()[1]}")
+    return cursor
 
 
 def main(postgresql: str, address: str, count: str, pattern: str = "") -> None:
