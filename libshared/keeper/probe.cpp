@@ -14,8 +14,8 @@ namespace {
 
 constexpr Duration ping_timeout = std::chrono::milliseconds{600};
 constexpr Duration retransmission_min = std::chrono::milliseconds{150};  // TCP waits at least 200 ms
-constexpr uint32_t pings_on_clean_link = 8;
-constexpr uint32_t pings_max = 16;
+constexpr uint32_t pings_on_clean_link = 16;
+constexpr uint32_t pings_max = 32;
 constexpr Duration timer_delay_min = std::chrono::milliseconds{70};  // below the 100 ms period of a processor quota
 constexpr uint64_t loop_window_ms_min = 300;  // a starved process begins its probe just when it has got its turn
 static_assert(Probe::bad_pings_min * (ping_timeout + Probe::tick_interval) < Probe::duration_max);

@@ -167,10 +167,8 @@ class CellRun {
       const std::string cause = fault.kind == GrayFault::slow_disk && !is_lost ? "disk" : cell_.cause;
       expected.insert(finding(cause, {fault.host->name, fault.peer != nullptr ? fault.peer->name : ""}));
     }
-    // Pings are a sample: one check in ten misses a lossy link that is otherwise idle.
-    for (int checks = cell_.fault == "lossy" ? 3 : 1; checks > 0 && found.empty(); --checks)
-      for (const auto& fault : inspector_->diagnose())
-        found.insert(finding(topic_of(fault.cause), {fault.who.address, fault.peer ? fault.peer->address : ""}));
+    for (const auto& fault : inspector_->diagnose())
+      found.insert(finding(topic_of(fault.cause), {fault.who.address, fault.peer ? fault.peer->address : ""}));
     // A few pings can miss one lossy link of many.
     const bool names_most =
         cell_.fault == "bad-nic" && 2 * found.size() > expected.size() && std::ranges::includes(expected, found);
