@@ -1,5 +1,6 @@
 """Events that give a cluster a second history, or cost it most copies. They run one by one, after the clients have stopped."""
 
+import os
 import shutil
 from collections import defaultdict
 from random import Random
@@ -38,6 +39,15 @@ def check_timeline(world: World, timeline: str, expected: list[str]) -> None:
     shutil.rmtree(there[1])
 
 
+def check_unnamed_timeline(world: World) -> None:
+    """A restore without --timeline must give the rows of the running cluster, or ask for a timeline."""
+    try:
+        world.checker.check_backup([BUCKET], world.model.acknowledged())
+    except Fault as fault:
+        if f"status {os.EX_USAGE}:" not in str(fault) or "choose one with --timeline" not in str(fault):
+            raise
+
+
 def return_to_snapshot(world: World, random: Random) -> None:
     """Leaves the snapshot in the directory of that name. The writers of backups keep running, as on machines of their own."""
     cluster = world.cluster
@@ -57,6 +67,7 @@ def return_to_snapshot(world: World, random: Random) -> None:
     end = world.bucket.ends()[abandoned]
     world.harness.wait_until(lambda: int(cluster.rows("ddb-oracle", "time")[0]["timestamp"]) > end, "the oracle's time lags")
     world.checker.check_backup([BUCKET, "--timeline", world.bucket.save_all(cluster)], world.model.acknowledged())
+    check_unnamed_timeline(world)
     check_timeline(world, abandoned, lost)
 
 
