@@ -1,6 +1,5 @@
 #!/bin/sh
 # Databases with a locale: their keys, their copies, and a gateway with another version of ICU (SV5).
-unset DDB_TEST_BATCHES # they only scan, so they answer what is refused here
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 command -v psql >/dev/null || test_skip_all "psql is missing"
@@ -62,7 +61,9 @@ test_expect_success 'only a database without tables gets another locale' '
 	test "$(ask ascii "SELECT ^a^ < ^B^")" = t
 '
 
+# Batches only scan, so forced ones would answer what is refused here.
 test_expect_success 'SV5: another version only scans a table, until it has rebuilt it' '
+	export PGOPTIONS="-c ddb.batches=off" &&
 	serve newer .1 && test "$(ask en "SELECT count(*) FROM fruit" newer)" = 4 &&
 	for statement in "SELECT * FROM fruit WHERE name = ^Plum^" "SELECT min(name) FROM fruit" "INSERT INTO fruit VALUES (^fig^)" \
 		"DELETE FROM fruit WHERE name = ^Plum^" "INSERT INTO sale VALUES (^Plum^)"; do
