@@ -94,7 +94,10 @@ bool delays_pings(const proto::ProbeReply* probe) {
 /// Judges a link by the pings in one direction.
 std::optional<Cause> link_cause(const proto::LinkReport& link, bool is_delay_explained) {
   if (link.answered == 0 && link.lost >= Probe::bad_pings_min) return Cause::cut_link;
-  const bool is_lossy = link.stalls_in_use || link.late + link.lost >= Probe::bad_pings_min;
+  const uint32_t bad = link.late + link.lost;
+  // On a very lossy link the probe may run out of time after a few pings.
+  const bool is_cut_short = bad >= 2 && 3 * bad >= link.answered + link.lost;
+  const bool is_lossy = link.stalls_in_use || bad >= Probe::bad_pings_min || is_cut_short;
   return is_lossy && !is_delay_explained ? std::optional{Cause::lossy_link} : std::nullopt;
 }
 
