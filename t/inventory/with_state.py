@@ -14,7 +14,6 @@ CREATE INDEX by_price ON sale (price DESC, item);
 CREATE VIEW cheap AS SELECT sale.id FROM sale;
 CREATE MATERIALIZED VIEW kept AS SELECT item.id FROM item;
 CREATE TABLE shop.hidden (id int);
-CREATE TEMPORARY TABLE scratch (id int);
 CREATE TABLE whole (a int, b int) PARTITION BY LIST (a);
 CREATE TABLE part PARTITION OF whole FOR VALUES IN (1) PARTITION BY RANGE (b);
 CREATE TABLE leaf PARTITION OF part FOR VALUES FROM (0) TO (10);
@@ -64,7 +63,7 @@ def rights(*words: str) -> Objects:
 
 ROLE = Objects("'{}'::regrole", ["ddb", *ROLES])
 TABLE = relations("item", "sale")
-RELATION = relations("item", "cheap", "kept", "counter", "by_price", "shop.hidden", "scratch", "whole", "leaf", "pg_class")
+RELATION = relations("item", "cheap", "kept", "counter", "by_price", "shop.hidden", "whole", "leaf", "pg_class")
 PARTITION = relations("whole", "part", "leaf", "item")
 COLUMN = Objects("array_position('{{id,item,price}}'::text[], '{}')", ["id", "price"])
 FUNCTION = Objects("'{}'::regprocedure", ["twice(int, int)", "same(int)"])
@@ -93,6 +92,7 @@ ANSWER = "SELECT {}"
 AS_CLERK = "SET LOCAL ROLE clerk; SELECT {}"
 # Tests whether the lock is held in the mode that the function's name says, and releases it.
 HELD = "SELECT count(*), min(mode), pg_advisory_unlock_all()::text FROM pg_locks WHERE locktype = 'advisory'"
+WITH_SCRATCH = "CREATE TEMPORARY TABLE IF NOT EXISTS scratch (id int); SELECT {}"
 WITHOUT_SPACES = r"SELECT regexp_replace({}, '\s+', ' ', 'g')"
 
 # A pattern of names, the arguments' values, and a query around the call. A function with fewer arguments takes the first ones.
@@ -123,6 +123,7 @@ CASES: list[tuple[str, list[Objects], str]] = [
     ("pg_partition_tree", [PARTITION], "SELECT relid::text, parentrelid::text, isleaf, level::int FROM {} ORDER BY 1"),
     ("pg_get_partition_constraintdef", [PARTITION], "SELECT {} LIKE '%(a = 1)%'"),
     ("pg_relation_is_publishable|pg_table_is_visible", [RELATION], ANSWER),
+    ("pg_relation_is_publishable|pg_table_is_visible", [relations("scratch")], WITH_SCRATCH),
     ("pg_relation_is_publishable", [values("4000000000")], ANSWER),
     ("pg_relation_is_updatable", [relations("item", "cheap", "kept"), TRUTH], ANSWER),
     ("pg_column_is_updatable", [relations("item", "cheap", "kept"), values("1"), TRUTH], ANSWER),
@@ -152,8 +153,8 @@ CASES: list[tuple[str, list[Objects], str]] = [
     ("pg_blocking_pids|pg_isolation_test_session_is_blocked", [PROCESS, values("{1}")], ANSWER),
     ("pg_notification_queue_usage", [], ANSWER),
     ("pg_(cancel|terminate)_backend", [NO_PROCESS, values("0")], ANSWER),
-    ("pg_my_temp_schema", [], "SELECT {} = relnamespace FROM pg_class WHERE relname = 'scratch'"),
-    ("pg_is_other_temp_schema", [Objects("{}", ["pg_my_temp_schema()", "2200"])], ANSWER),
+    ("pg_my_temp_schema", [], WITH_SCRATCH + " = relnamespace FROM pg_class WHERE relname = 'scratch'"),
+    ("pg_is_other_temp_schema", [Objects("{}", ["pg_my_temp_schema()", "2200"])], WITH_SCRATCH),
     ("set_config", [values("application_name"), values("till"), TRUTH], "SELECT {}, current_setting('application_name')"),
     ("pg_listening_channels", [], "LISTEN news"),
     ("pg_listening_channels", [], ANSWER),
