@@ -125,9 +125,9 @@ test_expect_success 'only the parsers search SQL text' '
 	test_cmp /dev/null found
 '
 
-# Searches for words by an algorithm, or by the lexer's list of possible names.
+# Searches for words by an algorithm, or by the lexer's list of possible names. The functions of ltree search their arguments.
 searches_for_words() {
-	lines_outside "$1" '\<((std|ranges)::(search|find_end|contains_subrange)|for_each_name)\(' "$parsers"
+	lines_outside "$1" '\<((std|ranges)::(search|find_end|contains_subrange)|for_each_name)\(' "$parsers|pg/function/functions_ltree"
 }
 
 # A word too many costs these only time. The list is exact, and should only get shorter.
