@@ -112,7 +112,7 @@ def sqlite_answer(text, columns, rows, changes):
 
 
 def sqlite_error(sqlstate, message):
-    return Answer(state=sqlstate if sqlstate in ("0A000", "57014") else "error", message=f"{sqlstate} {message}")
+    return Answer(state=sqlstate if sqlstate in ("0A000", "57014", "XX000", LOST) else "error", message=f"{sqlstate} {message}")
 
 
 class RpcClient:

@@ -3,6 +3,7 @@
 import functools
 import os
 import random
+import re
 from pathlib import Path
 from typing import NamedTuple
 
@@ -166,8 +167,9 @@ class Lockstep:
             return False
         return not any(answer.state for answer in self.cluster.administer(*steps, database=self.database))
 
-    def depends_on_order(self, text, answer):
-        """Asks the peer again, with its rows in other orders."""
+    def depends_on_order(self, text, ours, answer):
+        """Asks the peer again, with its rows in other orders. Rows that only change places there excuse no other rows of ours."""
+        compared = text if agree("", ours, answer) else ""
 
         def ask_shuffled(seed):
             if not self.is_postgresql:
@@ -185,7 +187,7 @@ class Lockstep:
 
         for seed in range(12 if self.is_postgresql else 1):
             again = self.on_trial(self.peer, functools.partial(ask_shuffled, seed), lambda _: False)
-            if not again.state and not agree(text, answer, again):
+            if not again.state and not agree(compared, answer, again):
                 return True
         return False
 
@@ -218,11 +220,13 @@ class Lockstep:
         return text, send, acting
 
     def with_refusal(self, answer):
-        is_refusal = answer.state and any(wrapper.refusal and wrapper.refusal in answer.message for wrapper in self.wrappers)
+        is_refusal = answer.state and any(
+            wrapper.refusal and re.search(wrapper.refusal, answer.message) for wrapper in self.wrappers
+        )
         return answer._replace(state=REFUSED) if is_refusal else answer
 
     def step(self, text, plain=None, progress=0):
-        """`plain` is the peer's answer without wrappers. A wrapped form counts only if the peer fails or succeeds as it did then."""
+        """`plain` is the peer's answer without wrappers. A wrapped form is sent only if the peer ends it the same way."""
         for wrapper in self.wrappers:
             wrapper.before(self, text, progress)
         if any(wrapper.omits(self, text) for wrapper in self.wrappers):
@@ -245,7 +249,9 @@ class Lockstep:
             peers = self.peer.send(text)
         is_wrapped = all(wrapper in acting or wrapper.affects(self, text) for wrapper in self.wrappers)
         differs = bool(self.wrappers) and not ours[0].state and not peers.state and not agree(text, ours[0], peers)
-        outcome = Outcome(ours[0], peers, sent, is_wrapped, differs and sql.is_query(text) and self.depends_on_order(text, peers))
+        outcome = Outcome(
+            ours[0], peers, sent, is_wrapped, differs and sql.is_query(text) and self.depends_on_order(text, ours[0], peers)
+        )
         if os.environ.get("DDB_TRACE"):
             print(f"{sent}\n  ddb  {str(ours[0])[:300]}\n  peer {str(peers)[:300]}")
         self.note(text, outcome)

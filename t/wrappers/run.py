@@ -19,11 +19,19 @@ from lockstep import REFUSED, Fault, Lockstep, agree
 from servers import Cluster, Ports, Server
 from wrappers import WRAPPERS
 
-VERDICTS = ["equal", "fault", "refused", "open", "unwrapped", "changed", "differs-alone"]
+VERDICTS = ["equal", "fault", "listed", "refused", "open", "unwrapped", "changed", "differs-alone"]
 READ_RELATIONS_MAX = 12
+REFUSED_SHARE_MAX = 0.1
+
+
+def listed_differences():
+    lines = corpus.lines_of(corpus.TESTS / "wrappers/differences.txt", "#")
+    return [(script, wrappers.split(","), part) for script, wrappers, part in (line.split(None, 2) for line in lines)]
 
 
 def verdict(text, plain, wrapped, changes_rows):
+    if wrapped.ours.state in (LOST, "XX000") and wrapped.peers.state != wrapped.ours.state:
+        return "fault"
     if plain.ours.state == REFUSED or not agree(text, plain.ours, plain.peers):
         return "differs-alone"
     if wrapped.ours.state == REFUSED:
@@ -40,6 +48,7 @@ class Examination:
         self.cluster, self.postgresql, self.seed = cluster, postgresql, seed
         self.counts = collections.defaultdict(collections.Counter)
         self.refusals = collections.Counter()
+        self.listed = listed_differences()
         self.faults = 0
 
     def lockstep(self, script, wrappers):
@@ -74,7 +83,9 @@ class Examination:
                 run.begin()
                 for number, (text, alone) in enumerate(plain):
                     outcome = run.step(text, alone.peers, number / len(plain))
-                    counts[found := verdict(text, alone, outcome, any(wrapper.changes_rows for wrapper in wrappers))] += 1
+                    found = verdict(text, alone, outcome, any(wrapper.changes_rows for wrapper in wrappers))
+                    found = "listed" if found == "fault" and self.is_listed(script, needed, text) else found
+                    counts[found] += 1
                     if found == "fault":
                         self.report(script, label, outcome.sent, f"ddb  {outcome.ours}", f"peer {outcome.peers}")
                     if found == "refused":
@@ -84,9 +95,14 @@ class Examination:
                             counts["changed"] += len(plain) - number - 1
                             break
             except (Fault, ConnectionError) as fault:
-                counts["fault"] += 1
-                self.report(script, label, fault)
+                is_listed = self.is_listed(script, needed, str(fault))
+                counts["listed" if is_listed else "fault"] += 1
+                if not is_listed:
+                    self.report(script, label, fault)
         self.check_processes(script, label)
+
+    def is_listed(self, script, names, text):
+        return any(own == script.name and names.intersection(wrappers) and part in text for own, wrappers, part in self.listed)
 
     def check_processes(self, script, label):
         if dead := self.cluster.dead():
@@ -105,9 +121,11 @@ class Examination:
         shares = {wrapper.name: wrapper.share for wrapper in WRAPPERS if not wrapper.missing()} | {"pairs": 0.02}
         for name in filter(self.counts.__contains__, shares):
             print(name, *(self.counts[name][one] for one in VERDICTS), sep="\t")
-        return [
-            name for name in shares if asserts_shares and self.counts[name]["equal"] <= shares[name] * self.counts[name].total()
-        ]
+        return [name for name in shares if asserts_shares and not self.has_applied(self.counts[name], shares[name])]
+
+    @staticmethod
+    def has_applied(counts, share):
+        return counts["equal"] > share * counts.total() and counts["refused"] <= REFUSED_SHARE_MAX * counts.total()
 
 
 def can_pair(one, other):
@@ -157,6 +175,8 @@ def main():
     parser.add_argument("--scripts", default="*", help="a pattern for their names")
     parser.add_argument("--wrappers", nargs="+", help="run each script under each of these: policy, view+cursor")
     options = parser.parse_intermixed_args()
+    if unknown := {name for names in options.wrappers or () for name in names.split("+")} - {one.name for one in WRAPPERS}:
+        parser.error(f"wrappers.py has no wrapper {unknown.pop()}")
 
     seeds = range(options.seed * 1000, options.seed * 1000 + options.generated)
     scripts = map(corpus.outside_script, options.files) if options.files else corpus.own_scripts(seeds)

@@ -18,7 +18,7 @@ class Wrapper:
     """Each pass has its own copy. `share` is the least part of the statements that must have been judged under it."""
 
     changes_rows = False
-    refusal = None  # a part of the message with which ddb refuses a statement because of it, if the SQLSTATE is not 0A000
+    refusal = None  # a pattern of the messages with which ddb refuses a statement because of it, if the SQLSTATE is not 0A000
 
     def __init__(self, name, share, *, only=None, needs=(), **options):
         self.name, self.share, self.needs = name, share, needs
@@ -226,7 +226,7 @@ def split(run):
 class Placed(Wrapper):
     """Moves each table by a PRAGMA, which takes a superuser. It refuses some kinds of tables."""
 
-    refusal = "is the tenant of table"
+    refusal = "is the tenant of table|a key of table .* takes"
 
     def created(self, run, table):
         for column in run.columns(table)[:2][-1:]:
@@ -432,12 +432,12 @@ class InFunction(Wrapper):
 
 
 class Uncommitted(Wrapper):
-    """Queries and changes that follow each other share a transaction, which has also rewritten each table that they name."""
+    """Neighbouring queries and changes share a transaction, which has also rewritten each table that they name."""
 
     is_open = False
 
     def before(self, run, text, progress):
-        if self.is_open and not sql.uses_rows(text):
+        if self.is_open and (not sql.uses_rows(text) or run.random.random() < 0.1):
             self.both(run, "COMMIT")
             self.is_open, self.tables = False, set()
         if sql.uses_rows(text) and not run.peer.in_transaction:
@@ -464,7 +464,7 @@ class Locking(Wrapper):
     def rewrite(self, run, text):
         if sql.verb(text) in ("SELECT", "WITH") and sql.uses_rows(text) and sql.is_query(text) and run.named_tables(text):
             strength = run.random.choice(["UPDATE", "NO KEY UPDATE", "SHARE", "KEY SHARE"])
-            return f"{sql.without_comments(text)} FOR {strength}{run.random.choice(['', '', ' NOWAIT', ' SKIP LOCKED'])}"
+            return f"{sql.without_comments(text)} FOR {strength}{run.random.choice([''] * 6 + [' NOWAIT', ' SKIP LOCKED'])}"
 
 
 def sqlite_in(folder):
