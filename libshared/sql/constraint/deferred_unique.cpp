@@ -127,6 +127,7 @@ Result<void> DeferredUnique::check_one(const Known& known, const std::vector<Val
   for (size_t i = 0; i < values.size(); ++i)
     where += (i == 0 ? "" : " AND ") + quote_name(known.table->columns[known.columns[i]].name) + " = ?" + std::to_string(i + 1) +
              collate_clause(known.index->columns[i].type_order);
+  if (!known.index->where.empty()) where += " AND (" + known.index->where + ")";
   auto query = Query::prepare(db_, "SELECT 1 FROM main." + quote_name(known.table->name) + " WHERE " + where + " LIMIT 2");
   if (!query) return std::unexpected(query.error());
   for (size_t i = 0; i < values.size(); ++i) query->bind(static_cast<int>(i) + 1, codec::to_view(values[i]));

@@ -191,8 +191,11 @@ Result<RowWriter> RowWriter::open(const Table& table, const Numbering& number) {
     if (!index.has_entries()) continue;
     if (auto can = can_evaluate(index); !can) return std::unexpected(can.error());
     if (!index.where.empty()) expressions.push_back("(" + index.where + ") IS TRUE");
+    // A key may fail for the rows that the condition excludes.
     for (const auto& column : index.columns)
-      if (column.column == expression_column) expressions.push_back(column.expression);
+      if (column.column == expression_column)
+        expressions.push_back(index.where.empty() ? column.expression
+                                                  : "CASE WHEN (" + index.where + ") THEN (" + column.expression + ") END");
   }
   auto impl = std::make_unique<Impl>(Impl{.table = table, .expressions = nullptr, .second = nullptr, .other = nullptr});
   if (!expressions.empty()) {
@@ -366,6 +369,7 @@ ErrorFacts key_facts(const Table& table, const Index* index) {
     key.name = index->name;
     return key;
   }
+  if (index != nullptr && !index->where.empty()) key.name = index->name;  // several partial indexes may have the same columns
   for (const auto& column : columns) key.columns.push_back(column_name(table, column));
   return key;
 }
