@@ -46,22 +46,41 @@ Violation of_constraint(const std::string& words, const sql::Table& table, const
   return {words + " constraint \"" + name + "\"", table.name, name};
 }
 
-std::optional<Violation> unique(const ErrorFacts& key, const sql::Schema& schema) {
-  const sql::Table* const table = key.columns.empty() ? schema.find_table_of_index(key.name) : schema.find_table(key.table);
+/// Returns the partition that the statement has named if the table stores its rows, and otherwise the table; nullptr: there is none.
+const sql::Table* table_as_named(const sql::Schema& schema, const std::string& table, std::string_view changed) {
+  return schema.find_table(sql::same_name(root_of(schema, changed), table) ? changed : table);
+}
+
+constexpr const char* duplicate_words = "duplicate key value violates unique";
+
+/// nullopt: the table has no unique key of these columns.
+std::optional<Violation> duplicate_in(const sql::Table* table, const ErrorFacts& key) {
   if (table == nullptr) return std::nullopt;
-  const std::string words = "duplicate key value violates unique";
-  if (key.columns.empty()) return of_constraint(words, *table, key.name);
   const auto same = [&](const sql::KeyColumn& part, const std::string& name) {
     const sql::Column* column = table->column(part.column);
     return column != nullptr && sql::same_name(column->name, name);
   };
   for (const IndexView& one : indexes_of(*table)) {
     if (!one.unique || !std::ranges::equal(std::span{one.columns}.first(one.keys), key.columns, same)) continue;
-    Violation out = of_constraint(words, *table, one.name);
+    Violation out = of_constraint(duplicate_words, *table, one.name);
     if (!key.values.empty()) out.detail = "Key " + key_with_values(key.columns, key.values) + " already exists.";
     return out;
   }
   return std::nullopt;
+}
+
+std::optional<Violation> unique(const ErrorFacts& key, const sql::Schema& schema, std::string_view changed) {
+  const sql::Table* const indexed = schema.find_table_of_index(key.name);
+  if (key.columns.empty())
+    return indexed == nullptr ? std::nullopt : std::optional{of_constraint(duplicate_words, *indexed, key.name)};
+  const sql::Table* const named = table_as_named(schema, key.table, changed);
+  for (const sql::Table* const table : {named, indexed, schema.find_table(key.table)})
+    if (auto found = duplicate_in(table, key)) return found;
+  // SQLite reports only the columns, so they have to tell the partition.
+  std::vector<Violation> possible;
+  for (const Partition& one : partitions_of(schema, key.table))
+    if (auto found = duplicate_in(schema.find_table(one.name), key)) possible.push_back(*std::move(found));
+  return possible.size() == 1 ? std::optional{possible.front()} : std::nullopt;
 }
 
 /// Returns the name of the CHECK that SQLite has reported by its name or else by its expression; empty: the table has none such.
@@ -159,8 +178,8 @@ std::optional<Violation> foreign(Cause cause, const ErrorFacts& facts, const sql
   return std::nullopt;
 }
 
-std::optional<Violation> null_violation(const ErrorFacts& facts, const sql::Schema& schema) {
-  const sql::Table* const table = schema.find_table(facts.table);
+std::optional<Violation> null_violation(const ErrorFacts& facts, const sql::Schema& schema, std::string_view changed) {
+  const sql::Table* const table = table_as_named(schema, facts.table, changed);
   if (table == nullptr || facts.columns.size() != 1) return std::nullopt;
   const std::string message = fmt::format(R"(null value in column "{}" of relation {} violates not-null constraint)",
                                           facts.columns.front(), relation_in_quotes(schema, table->name));
@@ -170,10 +189,10 @@ std::optional<Violation> null_violation(const ErrorFacts& facts, const sql::Sche
 std::optional<Violation> of_stored_constraint(const SqlError& error, const sql::Schema& schema, std::string_view changed) {
   const ErrorFacts& facts = error.error.about();
   switch (error.error.cause) {
-    case Cause::duplicate_key: return unique(facts, schema);
+    case Cause::duplicate_key: return unique(facts, schema, changed);
     case Cause::excluded_key: return exclusion_violation(facts, schema);
     case Cause::failed_check: return check(facts.name, schema, changed);
-    case Cause::null_value: return null_violation(facts, schema);
+    case Cause::null_value: return null_violation(facts, schema, changed);
     case Cause::no_parent_row:
     case Cause::restricted_parent:
     case Cause::partly_null_key: return foreign(error.error.cause, facts, schema, changed);
