@@ -10,6 +10,7 @@
 #include "pg/translate/view_source.hpp"
 #include "pg/type/list_text.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/schema_text/partition_tree.hpp"
 #include "sql/write/trigger_body.hpp"
 
 namespace ddb::pg::define {
@@ -101,6 +102,7 @@ class RuleReader {
 }  // namespace
 
 RuleCommand read_rule(const Node& root, const std::string& relation, const Reading& reading) {
+  if (sql::Partition::find(reading.schema, relation)) unsupported("a rule on a partition", "use a trigger");
   return RuleReader{root, relation, reading}.read();
 }
 

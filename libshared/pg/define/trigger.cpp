@@ -15,6 +15,8 @@
 #include "pg/translate/temporary_names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/syntax_tree.hpp"
+#include "sql/schema_text/partition_tree.hpp"
 #include "sql/write/routines.hpp"
 
 namespace ddb::pg::define {
@@ -54,6 +56,10 @@ class TriggerWriter {
     for (const Part step : said.steps) rewrite(step, false);
     std::string sql = edits_.apply();
     if (!quote_as_names(sql)) unsupported("a quoted name with both ` and ] in it");
+    for (const std::string& changed : relations_changed_by(sql))
+      if (sql::Partition::find(text_.schema(), changed))
+        unsupported("a change of partition \"" + changed + "\" in a rule or in this trigger",
+                    "change the partitioned table, or write a trigger in PL/pgSQL");
     return sql;
   }
 
@@ -105,5 +111,13 @@ class TriggerWriter {
 }  // namespace
 
 std::optional<std::string> trigger_text(const Text& text) { return TriggerWriter{text}.write(); }
+
+std::vector<std::string> relations_changed_by(std::string_view trigger) {
+  const sql::ParsedStatement s = sql::parse_statement(trigger);
+  std::vector<std::string> out;
+  for (const sql::SyntaxNode& node : s.tree().nodes())
+    if (node.is(sql::NodeKind::target)) out.push_back(s.name(node.token));
+  return out;
+}
 
 }  // namespace ddb::pg::define

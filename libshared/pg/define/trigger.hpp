@@ -3,6 +3,8 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "pg/define/text.hpp"
 
@@ -10,5 +12,7 @@ namespace ddb::pg::define {
 
 /// nullopt: it has no BEGIN and END.
 std::optional<std::string> trigger_text(const Text& text);
+/// Returns the stored names of the relations that the statements of a CREATE TRIGGER in SQLite's words change.
+std::vector<std::string> relations_changed_by(std::string_view trigger);
 
 }  // namespace ddb::pg::define
