@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "pg/define/definition_readers.hpp"
+#include "pg/define/names.hpp"
 #include "pg/define/row_types.hpp"
 #include "pg/define/table_elements.hpp"
 #include "pg/type/namespaces.hpp"
@@ -54,6 +55,8 @@ Command create_table(const Text& text, const Node& root) {
                       bool{root["if_not_exists"]}};
   const OnCommit later = at_commit(root["oncommit"], made.name, made.temporary);
   if (root["partbound"]) return DefineCommand{std::make_shared<const Definition>(partition_of(text, root))};
+  if (made.if_not_exists && !made.temporary && text.schema().find_view(made.name) != nullptr)  // which a partition is, too
+    return root.skip(), NoCommand{"CREATE TABLE", exists_already("relation", made.name) + ", skipping"};
   if (root["inhRelations"]) unsupported("INHERITS", "LIKE copies the columns of a table");
   std::vector<Element> elements;
   const std::string type = root["ofTypename"] ? composite_named(text, root["ofTypename"]) : "";
