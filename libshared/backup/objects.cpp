@@ -69,8 +69,7 @@ class Closure {
       const sql::ParsedStatement type = sql::parse_statement(column.type);  // a user's type follows a word for its kind
       need(type.is_identifier(1) ? type.name(1) : column.type);
       need_collations_in(column.type);
-      const std::string drawn = sql::drawn_by(column);
-      if (const auto found = drawn.empty() ? std::nullopt : sql::find_sequence(saved_, drawn)) need(*found->table);
+      need_sequence_of(column);
     }
     for (const auto& column : descriptor_of(table).columns) need(column.domain);
     add_uses(descriptor_of(table).uses);
@@ -121,6 +120,10 @@ class Closure {
   }
 
  private:
+  void need_sequence_of(const sql::Column& column) {
+    if (const auto found = sql::find_sequence(saved_, sql::drawn_by(column))) need(*found->table);
+  }
+
   // One for each kind of object, so that a new kind does not compile without its own.
   void add_uses(const sql::ViewText& view) {
     if (!view.is_bound()) add_source(view.query.source + " " + view.sql);
@@ -133,7 +136,12 @@ class Closure {
   void add_uses(const sql::DomainDescriptor& domain) { add_source(domain.source); }
   void add_uses(const sql::RoutineDescriptor& routine) { add_source(routine.source); }
   void add_uses(const sql::ModuleTable& table) { add_source(table.arguments); }
-  void add_uses(const sql::PartitionDescriptor&) {}
+  void add_uses(const sql::PartitionDescriptor& partition) {
+    for (const auto& [column, value] : partition.defaults) {
+      need_sequence_of({.name = column, .type = {}, .default_sql = value, .missing = {}});
+      add_uses(sql::ExpressionUses::decode(sql::parse_statement("(" + value + ")"), 0));
+    }
+  }
   void add_uses(const sql::EnumDescriptor&) {}
   void add_uses(const sql::RangeTypeDescriptor&) {}
   void add_uses(const sql::NamespaceDescriptor&) {}

@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <map>
 
+#include "pg/define/names.hpp"
 #include "pg/define/text.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema_text/create_text.hpp"
@@ -36,6 +38,19 @@ std::string loose_condition(const Partition& partition) {
   return sql::partition_condition("1", outer);
 }
 
+/// Removes a constraint, with the comma before it.
+void cut_out(const sql::ParsedStatement& s, sql::TokenSpan span, sql::Edits& edits) {
+  const size_t first = s.symbol(span.first - 1, ",") ? span.first - 1 : span.first;
+  edits.replace(s.tokens[first].offset, s.tokens[span.last - 1].end(), "");
+}
+
+/// Returns what follows CHECK, with its marks.
+std::string check_text(const sql::TableDescriptor::Check& check) {
+  if (check.valid) return check.expression;
+  const std::string text = sql::with_validity(check.expression, false);
+  return check.has_exceptions ? sql::with_exceptions(text) : text;
+}
+
 }  // namespace
 
 OwnConstraint OwnConstraint::not_null(const std::string& rows, const std::string& filled) {
@@ -62,8 +77,7 @@ std::vector<OwnConstraint> plain_constraints(const sql::Schema& schema, const sq
   const auto named = sql::named_constraints(table, sql::foreign_keys(schema, table));
   std::vector<OwnConstraint> out;
   for (size_t i = 0; i < declared.checks.size(); ++i)
-    if (const auto& check = declared.checks[i]; !check.serves_partitions)
-      out.push_back({"", named[i].name, check.valid ? check.expression : sql::with_validity(check.expression, false)});
+    if (const auto& check = declared.checks[i]; !check.serves_partitions) out.push_back({"", named[i].name, check_text(check)});
   for (size_t i = 0; i < declared.foreign_keys.size(); ++i)
     if (const DeclaredKey& key = declared.foreign_keys[i]; !serves_partitions(key))
       out.push_back({"", named[declared.checks.size() + i].name, foreign_key_text(key), true});
@@ -115,14 +129,10 @@ void OwnConstraints::remove(const std::string& condition) {
 std::string OwnConstraints::create_text(const sql::Table& root) && {
   const sql::ParsedStatement s = sql::parse_statement(root.sql);
   sql::Edits edits{root.sql};
-  const auto cut_out = [&](sql::TokenSpan span) {
-    const size_t first = s.symbol(span.first - 1, ",") ? span.first - 1 : span.first;
-    edits.replace(s.tokens[first].offset, s.tokens[span.last - 1].end(), "");
-  };
   for (const auto& check : descriptor_of(root).checks)
-    if (check.serves_partitions) cut_out(check.tokens);
+    if (check.serves_partitions) cut_out(s, check.tokens, edits);
   for (const DeclaredKey& key : descriptor_of(root).foreign_keys)
-    if (serves_partitions(key)) cut_out(key.tokens);
+    if (serves_partitions(key)) cut_out(s, key.tokens, edits);
 
   const auto may_share = [&](const OwnConstraint& one) {
     return one.is_foreign_key && one.stored.empty() && std::ranges::count(children, one.condition) > 0;
@@ -174,10 +184,50 @@ std::string index_on_root(std::string_view create, const Partition& partition) {
                      (enforces ? partition.condition : loose_condition(partition)) + own);
 }
 
-std::string key_as_index(const std::string& name, const std::string& table, const std::vector<std::string>& columns,
-                         bool primary) {
-  return fmt::format("CREATE UNIQUE INDEX {} ON {} ({}{})", sql::quote_name(name), sql::quote_name(table),
-                     define::name_list(columns), sql::Uniqueness{sql::Uniqueness::Role::constraint, false, primary}.encode());
+std::string key_as_index(const std::string& name, const std::string& table, const std::vector<std::string>& terms,
+                         const sql::IndexWords& words, bool primary) {
+  return fmt::format("CREATE UNIQUE INDEX {} ON {} ({}{}{})", sql::quote_name(name), sql::quote_name(table),
+                     fmt::join(terms, ", "), sql::Uniqueness{sql::Uniqueness::Role::constraint, false, primary}.encode(),
+                     words.encode());
+}
+
+std::string without_unvalidated(const sql::Table& table) {
+  const sql::ParsedStatement s = sql::parse_statement(table.sql);
+  sql::Edits edits{table.sql};
+  for (const auto& check : descriptor_of(table).checks)
+    if (!check.valid) cut_out(s, check.tokens, edits);
+  for (const DeclaredKey& key : descriptor_of(table).foreign_keys)
+    if (!key.valid) cut_out(s, key.tokens, edits);
+  return edits.apply();
+}
+
+void check_default_actions(const Partition& partition, const std::vector<OwnConstraint>& constraints) {
+  for (const OwnConstraint& one : constraints) {
+    if (!one.is_foreign_key || one.condition != partition.condition) continue;
+    const DeclaredKey key = sql::decode_foreign_key(one.text);
+    if (key.on_delete != sql::KeyAction::set_default && key.on_update != sql::KeyAction::set_default) continue;
+    for (const auto& [column, value] : partition.defaults)
+      if (is_named(key.columns, column))
+        define::unsupported(
+            fmt::format(R"(SET DEFAULT in a foreign key of partition "{}", whose column "{}" has its own DEFAULT,)",
+                        partition.name, column),
+            "give the column the same DEFAULT in the partitioned table");
+  }
+}
+
+std::vector<std::string> partition_sequences(const sql::Schema& schema, const std::string& relation, std::string_view column) {
+  std::vector<Partition> all = partitions_of(schema, relation);
+  if (auto named = Partition::find(schema, relation)) all.push_back(*std::move(named));
+  std::vector<std::string> out;
+  for (const Partition& partition : all) {
+    for (const auto& [name, value] : partition.defaults) {
+      const auto found = sql::find_sequence(schema, sql::drawn_by({.name = {}, .type = {}, .default_sql = value, .missing = {}}));
+      const bool is_owned = found && !found->of_key() && found->sequence.owned;
+      if (is_owned && (column.empty() || sql::same_name(name, column)) && !is_named(out, found->table->name))
+        out.push_back(found->table->name);
+    }
+  }
+  return out;
 }
 
 }  // namespace ddb::pg

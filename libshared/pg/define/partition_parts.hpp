@@ -56,8 +56,17 @@ std::vector<sql::Index> own_indexes(const sql::Table& root, const Partition& par
 std::string moved_index(std::string_view create, const std::string& name, const std::string& table, const std::string& where);
 /// Returns a CREATE INDEX on a partition as a partial index of the root.
 std::string index_on_root(std::string_view create, const Partition& partition);
-/// Returns the CREATE INDEX that stands for a partition's PRIMARY KEY or UNIQUE.
-std::string key_as_index(const std::string& name, const std::string& table, const std::vector<std::string>& columns,
-                         bool primary);
+/// Returns the CREATE INDEX that stands for a partition's PRIMARY KEY or UNIQUE. `terms`: its columns, each with the COLLATE of its order.
+std::string key_as_index(const std::string& name, const std::string& table, const std::vector<std::string>& terms,
+                         const sql::IndexWords& words, bool primary);
+
+/// Returns a table's CREATE TABLE without the constraints that are NOT VALID, which its rows may violate.
+std::string without_unvalidated(const sql::Table& table);
+/// 0A000: one of the partition's own foreign keys would set a column to the root's DEFAULT, and the partition has another.
+void check_default_actions(const Partition& partition, const std::vector<OwnConstraint>& constraints);
+/// Returns the owned sequences that the own DEFAULTs of a relation's partitions draw from, and those of itself if it is a partition.
+/// `column`: only for this one; empty: for all.
+std::vector<std::string> partition_sequences(const sql::Schema& schema, const std::string& relation,
+                                             std::string_view column = {});
 
 }  // namespace ddb::pg

@@ -3,12 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 
 #include "pg/catalog/constraints.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/shown_default.hpp"
+#include "pg/define/trigger.hpp"
 #include "pg/definer/definer.hpp"
 #include "sql/numbering/sequence.hpp"
+#include "sql/row/sqlite_values.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/stored_names.hpp"
 
@@ -51,6 +54,10 @@ void AttachedTable::check_columns() const {
 void AttachedTable::check_dependents() const {
   if (std::ranges::count(constraints_around(schema_, {table_->name}), table_, &ConstraintView::parent) > 0)
     define::unsupported("a foreign key that refers to a partition", "drop it, and refer to the partitioned table");
+  for (const auto& [id, trigger] : schema_.triggers)
+    if (is_named(define::relations_changed_by(trigger.sql), table_->name))
+      stop("0A000", fmt::format(R"(trigger or rule "{}" changes table "{}", and prevents it from becoming a partition)",
+                                trigger.identity.name, table_->name));
   for (const sql::Trigger* const trigger : schema_.triggers_of(table_->name)) {
     if (sql::SecurityNote::of(*trigger)) continue;
     const auto own = trigger_command(*trigger);
@@ -95,9 +102,10 @@ std::vector<std::string> AttachedTable::indexes() const {
       out.push_back(stored->sql);
       continue;
     }
-    std::vector<std::string> columns;
-    for (size_t i = 0; i < index.keys; ++i) columns.push_back(table_->column(index.columns[i].column)->name);
-    out.push_back(key_as_index(index.name, table_->name, columns, index.primary));
+    std::vector<std::string> terms;
+    for (const sql::KeyColumn& key : std::span{index.columns}.first(index.keys))
+      terms.push_back(sql::quote_name(table_->column(key.column)->name) + sql::collate_clause(key.type_order));
+    out.push_back(key_as_index(index.name, table_->name, terms, index.words, index.primary));
   }
   return out;
 }

@@ -4,12 +4,18 @@
 
 #include <algorithm>
 
+#include "pg/define/column_default.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition_table.hpp"
+#include "pg/define/retranslation.hpp"
+#include "pg/define/sequence.hpp"
 #include "pg/define/text.hpp"
 #include "pg/definer/attached_table.hpp"
-#include "sql/change/add_primary_key.hpp"
+#include "pg/type/column_conversion.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/schema_text/default_text.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/old_definitions.hpp"
 #include "sql/schema_text/stored_names.hpp"
 
 namespace ddb::pg {
@@ -22,6 +28,20 @@ const sql::Column& altered_column(const sql::Table& table, const std::string& na
   const sql::Column* const column = table.find_column(name);
   if (column == nullptr) stop("42703", fmt::format(R"(column "{}" of relation "{}" does not exist)", name, table.name));
   return *column;
+}
+
+/// nullptr: the partition has none, or inherits it.
+const sql::Index* own_primary_key(const sql::Table& partition) {
+  const auto found = std::ranges::find_if(
+      partition.indexes, [](const sql::Index& one) { return !is_inherited(one.id) && descriptor_of(one).uniqueness.primary; });
+  return found == partition.indexes.end() ? nullptr : &*found;
+}
+
+/// 42P16: the column is in the partition's own primary key.
+void check_may_be_null(const sql::Table& partition, const std::string& column) {
+  const sql::Index* const key = own_primary_key(partition);
+  if (key != nullptr && std::ranges::count(key->columns, altered_column(partition, column).id, &sql::KeyColumn::column) > 0)
+    stop("42P16", "column \"" + column + "\" is in a primary key");
 }
 
 }  // namespace
@@ -49,18 +69,18 @@ void PartitionAlteration::act(const sql::Schema& before, const Partition& partit
     const std::string name = free_name(action.index, [&](const std::string& one) { return before.find_index(one) != nullptr; });
     text = fmt::format("CREATE {}INDEX {}{}", action.deferrable ? "" : "UNIQUE ", sql::quote_name(name), action.sql);
   } else if (const auto key = sql::parse_add_primary_key(text)) {
-    for (const std::string& column : key->columns)
-      if (!altered_column(table, column).not_null) set_not_null(partition, column);
-    const sql::ParsedStatement said = sql::parse_statement(key->constraint);
-    text = key_as_index(said.is(0, "CONSTRAINT") ? said.name(1) : partition.name + "_pkey", partition.name, key->columns, true);
+    text = primary_key_index(table, partition, *key);
   }
   if (relations_.index_partition(text)) return;
+  const sql::Head head = sql::parse_statement(text).head;
+  if (head.object.empty() ? head.kind == sql::StatementKind::select : !sql::same_name(head.object.back(), partition.name))
+    return change_sequence(before, text);
   const sql::AlterTable change = sql::parse_alter_table(text).value_or(sql::AlterTable{});
   switch (change.change) {
     case TableChange::add_check: return add(partition, {partition.condition, change.name, change.text});
     case TableChange::add_foreign_key: return add(partition, {partition.condition, change.name, change.text, true});
     case TableChange::drop_constraint:
-    case TableChange::rename_constraint: return drop_or_rename(table, partition, change, !action.column.empty());
+    case TableChange::rename_constraint: return drop_or_rename(table, partition, change, action);
     case TableChange::set_not_null:
       return altered_column(table, change.name).not_null ? void() : set_not_null(partition, change.name);
     case TableChange::drop_not_null:
@@ -74,12 +94,38 @@ void PartitionAlteration::act(const sql::Schema& before, const Partition& partit
   }
 }
 
+/// Makes its columns NOT NULL, and returns its CREATE INDEX.
+std::string PartitionAlteration::primary_key_index(const sql::Table& table, const Partition& partition,
+                                                   const sql::AddPrimaryKey& key) {
+  if (own_primary_key(table) != nullptr) stop("42P16", "multiple primary keys for table \"" + table.name + "\" are not allowed");
+  for (const std::string& column : key.columns)
+    if (!altered_column(table, column).not_null) set_not_null(partition, column);
+  const sql::ParsedStatement s = sql::parse_statement(key.constraint);
+  const sql::TableDescriptor::Key said = sql::TableDescriptor::decode(s, s.all()).primary_key();
+  std::vector<std::string> terms;
+  for (const sql::TokenSpan term : said.terms) terms.emplace_back(s.cut(term));
+  return key_as_index(said.name.empty() ? table.name + "_pkey" : said.name, table.name, terms, said.words, true);
+}
+
+/// Runs a statement that creates, changes or drops the sequence of an identity column.
+void PartitionAlteration::change_sequence(const sql::Schema& before, const std::string& statement) {
+  const std::vector<std::string> own = partition_sequences(before, command_.table);
+  const sql::Head head = sql::parse_statement(statement).head;
+  const bool restarts = head.kind == sql::StatementKind::select;
+  if (restarts ? own.empty() : head.kind == sql::StatementKind::alter && !is_named(own, head.object.back()))
+    define::unsupported("a change of the identity that partition \"" + command_.table + "\" inherits", "change its parent");
+  for (const std::string& name : restarts ? own : std::vector<std::string>{})
+    must(transaction().effects().restarts().note(sql::quote_name(name)));
+  execute({statement});
+}
+
 /// ADD CONSTRAINT checks the rows, also those of transactions that are still open.
 void PartitionAlteration::add(const Partition& partition, OwnConstraint constraint) {
   const OwnConstraints own = store_.constraints(partition.root);
   for (const OwnConstraint& other : own.all)
     if (other.condition == partition.condition && other.column.empty() && sql::same_name(other.name, constraint.name))
       stop("42710", fmt::format(R"(constraint "{}" for relation "{}" already exists)", constraint.name, partition.name));
+  check_default_actions(partition, {constraint});
   if (constraint.is_foreign_key) store_.put(partition.root, own);  // a key that CASCADE has dropped leaves its CHECK
   constraint.stored = own.stored_name(constraint.name);
   for (const std::string& element : constraint.root_elements())
@@ -94,10 +140,14 @@ void PartitionAlteration::set_not_null(const Partition& partition, const std::st
 }
 
 void PartitionAlteration::drop_or_rename(const sql::Table& table, const Partition& partition, const sql::AlterTable& change,
-                                         bool if_exists) {
+                                         const AlterCommand::Action& action) {
   const bool drops = change.change == TableChange::drop_constraint;
   const auto is_meant = [&](const auto& one) {
     return sql::same_name(one.name, change.name) || sql::same_name(sql::name_within(table, one.name), change.name);
+  };
+  const auto missing = [&] {
+    skip(!action.column.empty(), "42704",
+         fmt::format(R"(constraint "{}" of relation "{}" does not exist)", change.name, table.name));
   };
   OwnConstraints own = store_.constraints(partition.root);
   const auto found = std::ranges::find_if(own.all, [&](const OwnConstraint& one) {
@@ -111,6 +161,10 @@ void PartitionAlteration::drop_or_rename(const sql::Table& table, const Partitio
   const auto schema = with_temporaries();
   if (const auto index = std::ranges::find_if(table.indexes, is_meant);
       index != table.indexes.end() && !is_inherited(index->id)) {
+    // A retranslation drops any index so, but a client only that of a constraint.
+    if (!action.constraint.empty() && index->identity.kind != sql::ObjectKind::constraint &&
+        !sql::may_be_old_constraint(table, *index))
+      return missing();
     if (drops) return execute({"DROP INDEX " + sql::quote_name(index->name)});
     return (void)relations_.rename_index({index->name, define::beside(*schema, table.name, sql::unquote(change.text))}, false);
   }
@@ -118,7 +172,7 @@ void PartitionAlteration::drop_or_rename(const sql::Table& table, const Partitio
     if (std::ranges::any_of(plain_constraints(*schema, *above), is_meant) || std::ranges::any_of(indexes_of(table), is_meant))
       stop("42P16", fmt::format(R"(cannot {} inherited constraint "{}" of relation "{}")", drops ? "drop" : "rename", change.name,
                                 table.name));
-  skip(if_exists, "42704", fmt::format(R"(constraint "{}" of relation "{}" does not exist)", change.name, table.name));
+  missing();
 }
 
 bool PartitionAlteration::follows(const AlterCommand::Action& action) {
@@ -132,7 +186,10 @@ void PartitionAlteration::follow(const sql::Schema& before, const AlterCommand::
   const auto stored = store_.stored();
   const auto named = Partition::find(*stored, command_.table);
   const std::string root = root_of(*stored, command_.table);
+  std::vector<Partition> all = partitions_of(*stored, command_.table);
+  if (named) all.push_back(*named);
   if (change.change == TableChange::drop_not_null) {
+    for (const Partition& partition : all) check_may_be_null(*before.find_table(partition.name), change.name);
     OwnConstraints own = store_.constraints(root);
     const auto is_dropped = [&](const OwnConstraint& one) {
       return sql::same_name(one.column, change.name) && (!named || sql::is_within(one.condition, named->condition));
@@ -140,14 +197,12 @@ void PartitionAlteration::follow(const sql::Schema& before, const AlterCommand::
     return std::erase_if(own.all, is_dropped) > 0 ? store_.put(root, std::move(own)) : void();
   }
   const bool of_default = change.change == TableChange::set_default || change.change == TableChange::drop_default;
-  std::vector<Partition> all = partitions_of(*stored, command_.table);
-  if (named) all.push_back(*named);
+  const std::vector<OwnConstraint> constraints = store_.constraints(root).all;
   for (Partition& partition : all) {
-    for (const auto& [column, value] : partition.defaults)
-      if (!value.empty() && is_named(action.retyped, column))
-        define::unsupported(fmt::format("another type for a column that has its own DEFAULT in partition \"{}\"", partition.name),
-                            "drop that DEFAULT first");
-    if (!action.retyped.empty()) continue;
+    if (!action.retyped.empty()) {
+      follow_types(before, partition, action.retyped);
+      continue;
+    }
     sql::Table table = *before.find_table(partition.name);
     for (sql::Column& column : table.columns) {
       if (sql::same_name(column.name, action.renamed)) column.name = action.renamed_to;
@@ -155,8 +210,39 @@ void PartitionAlteration::follow(const sql::Schema& before, const AlterCommand::
         column.default_sql = change.change == TableChange::set_default ? sql::recorded_default(change.text) : "";
     }
     take_columns(partition, table, *stored->find_table(root));
+    if (of_default) check_default_actions(partition, constraints);
     store_.put(partition);
   }
+}
+
+/// Translates the partition's own DEFAULTs, CHECKs and indexes again, for the types that the root's columns have now.
+void PartitionAlteration::follow_types(const sql::Schema& before, Partition partition, const std::vector<std::string>& retyped) {
+  const auto after = with_temporaries();
+  const Reading reading{.text = "", .schema = *after, .zone = state().settings.zone()};
+  const define::Text text{reading};
+  const sql::Table& table = *before.find_table(partition.name);
+  sql::Table changed = table;
+  for (sql::Column& column : changed.columns) {
+    if (!is_named(retyped, column.name)) continue;
+    const std::string& type = after->find_table(partition.name)->find_column(column.name)->type;
+    if (partition.defaults.contains(column.name)) {
+      // The statement goes on to set the root's, and with it those of all partitions.
+      if (define::retyped_default(text, *before.find_table(partition.root)->find_column(column.name), type))
+        define::unsupported(fmt::format("another type for a column that has its own DEFAULT in partition \"{}\"", partition.name),
+                            "drop the DEFAULTs first");
+      if (const auto value = define::retyped_default(text, column, type))
+        partition.defaults[column.name] = sql::recorded_default(*value);
+      if (const auto drawn =
+              identity_of(column) != sql::Identity::none ? define::sequence_of(*after, table, column) : std::nullopt)
+        execute(
+            define::SequenceOptions{{{"as", define::identity_sequence({}, checked_type(type)).bytes}}}.changes(*after, *drawn));
+    }
+    column.type = type;
+  }
+  store_.put(partition);
+  for (const Retranslation& one : retyped_expressions(before, table, changed))
+    for (const std::string& statement : {one.drop, one.create})
+      act(*with_temporaries(), partition, {.sql = statement, .column = {}});
 }
 
 }  // namespace ddb::pg

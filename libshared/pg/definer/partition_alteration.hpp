@@ -5,6 +5,7 @@
 
 #include "pg/definer/partition_store.hpp"
 #include "pg/definer/relation_definer.hpp"
+#include "sql/change/add_primary_key.hpp"
 #include "sql/schema_text/alter_statement.hpp"
 
 namespace ddb::pg {
@@ -25,8 +26,12 @@ class PartitionAlteration : public Definer {
  private:
   void act(const sql::Schema& before, const Partition& partition, const AlterCommand::Action& action);
   void add(const Partition& partition, OwnConstraint constraint);
+  std::string primary_key_index(const sql::Table& table, const Partition& partition, const sql::AddPrimaryKey& key);
+  void change_sequence(const sql::Schema& before, const std::string& statement);
+  void follow_types(const sql::Schema& before, Partition partition, const std::vector<std::string>& retyped);
   void set_not_null(const Partition& partition, const std::string& column);
-  void drop_or_rename(const sql::Table& table, const Partition& partition, const sql::AlterTable& change, bool if_exists);
+  void drop_or_rename(const sql::Table& table, const Partition& partition, const sql::AlterTable& change,
+                      const AlterCommand::Action& action);
 
   RelationDefiner& relations_;
   const AlterCommand& command_;

@@ -224,6 +224,7 @@ std::string TypeDefiner::define_domains(const DomainCommand& command, bool alone
 /// Stored values of a row type are texts with a place for each field.
 void TypeDefiner::follow_row_type(const sql::Table& table, bool adds) {
   const auto schema = with_temporaries();
+  for (const Partition& child : children_of(*schema, table.name)) follow_row_type(*schema->find_table(child.name), adds);
   const depend::Candidates candidates{*schema, table.name};
   const auto names_it = [&](const auto& other) {
     return other.first != table.id && candidates.include(other.second) && !Partition::find(*schema, other.second.name);

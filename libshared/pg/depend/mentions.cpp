@@ -86,6 +86,9 @@ class MentionKeys {
     if (!view.is_bound()) add_sql(view.sql), add_source("", view.query.source);
     if (const auto* const routine = sql::object_as<sql::RoutineDescriptor>(object)) add_source("", routine->source);
     if (const auto* const domain = sql::object_as<sql::DomainDescriptor>(object)) add_source(domain_head, domain->source);
+    if (const auto* const partition = sql::object_as<sql::PartitionDescriptor>(object))
+      for (const auto& [column, value] : partition->defaults)
+        add_sql(value), add_sources(sql::ExpressionUses::decode(sql::parse_statement("(" + value + ")"), 0));
     if (const auto* const type = sql::object_as<sql::CompositeDescriptor>(object))
       for (const auto& attribute : type->attributes) add_source(type_head, attribute.type);
   }

@@ -14,6 +14,7 @@
 #include "pg/translate/printing.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/enumeration.hpp"
+#include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/identities.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -178,7 +179,8 @@ class Reprinter {
   void translate(const ChangePlan::Step& step) {
     const Dependent& one = step.dependent;
     if (one.kind == Part::view && one.form != Dependent::Form::unbound) translate_query(one);
-    if (one.kind >= Part::default_value && one.kind <= Part::index) translate_expression(step);
+    if (one.kind == Part::default_value && Partition::find(before_, one.holder)) translate_own_default(one);
+    else if (one.kind >= Part::default_value && one.kind <= Part::index) translate_expression(step);
   }
 
   void rename_tokens(std::string& sql) const {
@@ -282,6 +284,14 @@ class Reprinter {
     if (one.kind == Part::generated) return stored_immutable(value, table, table.find_column(one.name));
     if (place.number >= place.index->columns.size()) return stored_immutable(value, table);
     return queries::print(stored_key(value, table).value);
+  }
+
+  void translate_own_default(const Dependent& one) {
+    sql::View& view = view_of(one);
+    Partition partition = Partition::of(view).value();
+    const std::string sql = translated(one, {}, *seen_->find_table(view.name));
+    partition.defaults[one.name] = sql::recorded_default(sql);
+    view.sql = partition.create_text();
   }
 
   void translate_expression(const ChangePlan::Step& step) {

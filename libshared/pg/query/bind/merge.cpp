@@ -78,7 +78,7 @@ class ActionValues {
 std::vector<Value> identifying_columns(const sql::Table& table) {
   const Source all = source_of(table, table.name);
   std::vector<Value> out;
-  for (const sql::KeyColumn& part : table.primary_key) {
+  for (const sql::KeyColumn& part : primary_key_of(table)) {
     Value column = all.columns.at(table.position(part.column)).value;
     column.kind = {.type = dynamic, .nullable = column.kind.nullable};
     out.push_back(part.type_order.empty() ? column : collated(column, part.type_order));

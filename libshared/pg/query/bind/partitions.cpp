@@ -3,6 +3,7 @@
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/walk.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/partition_tree.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
@@ -55,6 +56,13 @@ Value bind_table_oid(const Binder& binder, const Source& source, Scope& scope) {
 
 bool means_no_rows(const Node& relation, const sql::Table* table) {
   return table != nullptr && !relation.peek("inh") && descriptor_of(*table).partition_key;
+}
+
+const std::vector<sql::KeyColumn>& primary_key_of(const sql::Table& table) {
+  for (const sql::Index& index : table.indexes)
+    if (table.identity.kind == sql::ObjectKind::partition && table.primary_key.empty() && descriptor_of(index).uniqueness.primary)
+      return index.columns;
+  return table.primary_key;
 }
 
 From emptied_source(const From& relation, const Source& source) {
