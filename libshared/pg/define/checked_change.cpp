@@ -7,6 +7,7 @@
 
 #include "pg/define/names.hpp"
 #include "pg/define/partition_table.hpp"
+#include "pg/type/defaults.hpp"
 #include "pg/type/list_text.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/assignments.hpp"
@@ -99,7 +100,8 @@ void complete_columns(const sql::ParsedStatement& s, const sql::Table& table, co
     const bool has_own = partition.defaults.contains(column.name) && !is_named(head.column_names, column.name);
     if (gives_all ? column.generated != sql::Generated::no : !has_own) continue;
     append(names, sql::quote_name(column.name));
-    append(values, column.default_sql.empty() ? "NULL" : fmt::format("({})", sql::runnable_default(table, column)));
+    if (const std::string moment = own_moment(column); !moment.empty()) append(values, moment);
+    else append(values, column.default_sql.empty() ? "NULL" : fmt::format("({})", sql::runnable_default(table, column)));
   }
   if (names.empty()) return;
   const size_t first = std::max(head.target.last, head.alias_clause.last);

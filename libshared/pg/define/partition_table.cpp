@@ -182,14 +182,22 @@ std::vector<std::string> partition_as_table(const sql::Schema& schema, const Par
   return out;
 }
 
-void take_columns(Partition& partition, const sql::Table& table, const sql::Table& root) {
-  partition.columns.clear(), partition.defaults.clear();
+void take_columns(Partition& partition, const sql::Table& table, const sql::Schema& schema) {
+  const sql::Table& root = *schema.find_table(partition.root);
+  const bool was_partition = table.identity.kind == sql::ObjectKind::partition;
+  const auto former = std::exchange(partition.defaults, {});
+  partition.columns.clear();
   for (const sql::Column& own : table.columns) {
     const sql::Column* const stored = root.find_column(own.name);
     if (stored == nullptr) continue;
     partition.columns.push_back(stored->name);
-    const bool is_numbered =
-        own.id == table.rowid_alias || stored->id == root.rowid_alias || identity_of(*stored) != sql::Identity::none;
+    // The root's identity or serial key also numbers a partition without a DEFAULT, and one that another root has numbered.
+    const bool is_key = stored->id == root.rowid_alias;
+    const auto drawn = is_key ? sql::find_sequence(schema, sql::drawn_by(own)) : std::nullopt;
+    const bool was_numbered =
+        was_partition && !former.contains(own.name) && (identity_of(own) != sql::Identity::none || (drawn && drawn->of_key()));
+    const bool is_numbered = own.id == table.rowid_alias || was_numbered || (drawn && drawn->table->id == root.id) ||
+                             (own.default_sql.empty() && (is_key || identity_of(*stored) != sql::Identity::none));
     if (!is_numbered && own.default_sql != stored->default_sql && !define::is_same_sql(own.default_sql, stored->default_sql))
       partition.defaults[stored->name] = own.default_sql;
   }

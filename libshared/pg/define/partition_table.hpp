@@ -17,7 +17,7 @@ constexpr bool is_inherited(uint64_t id) { return id >= first_inherited_id && id
 void add_partition_tables(sql::Schema& schema);
 /// Returns CREATE TABLE for the same, with inherited foreign keys, and then CREATE INDEX for its own indexes and inherited ones.
 std::vector<std::string> partition_as_table(const sql::Schema& schema, const Partition& partition);
-/// Gives a partition of `root` the order and the DEFAULTs that the columns have in `table`.
-void take_columns(Partition& partition, const sql::Table& table, const sql::Table& root);
+/// Gives a partition the order and the DEFAULTs that the columns have in `table`. The schema has its root.
+void take_columns(Partition& partition, const sql::Table& table, const sql::Schema& schema);
 
 }  // namespace ddb::pg

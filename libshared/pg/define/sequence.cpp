@@ -6,6 +6,7 @@
 #include "pg/define/refusals.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/scan.hpp"
+#include "sql/schema_text/partition_tree.hpp"
 
 namespace ddb::pg::define {
 
@@ -256,6 +257,13 @@ std::vector<std::string> renamed_sequence(const sql::Schema& schema, const sql::
       const std::string drawn = sql::drawn_by(column);
       const auto source = drawn.empty() ? std::nullopt : sql::find_sequence(schema, drawn);
       if (!source || source->table != found.table) continue;
+      // A partition inherits its DEFAULT, or else the plan of the change prints it again. The sequence of a key has no plan.
+      if (const auto partition = sql::Partition::find(schema, table.name)) {
+        if (found.of_key() && partition->defaults.contains(column.name))
+          unsupported("renaming the sequence of a key that partition \"" + table.name + "\" draws from",
+                      "drop its DEFAULT first");
+        continue;
+      }
       const std::string value = sql::with_call_replaced(column, nextval_text(name));
       out.push_back(fmt::format("{}SET DEFAULT ({})", altered_column(table, column), value));
     }

@@ -6,6 +6,7 @@
 
 #include "pg/define/names.hpp"
 #include "pg/define/stored_expression.hpp"
+#include "pg/definer/partition_store.hpp"
 #include "pg/definer/planned_change.hpp"
 #include "pg/parse/folding.hpp"
 #include "pg/type/composite.hpp"
@@ -144,6 +145,9 @@ void DomainDefiner::change_rules(const std::string& table, const define::DomainR
     restate({{stored.id, sql::with_second_not_null(stored.sql, column.name)}});
   for (const std::string& action : before.changes_to(next, define::Text{reading}, stored))
     perform_all({fmt::format("ALTER TABLE {} {}", qualified_name(*schema, table), action)});
+  // SET DEFAULT has reached all partitions, but a column's own DEFAULT outranks that of its domain.
+  for (const Partition& partition : partitions_of(*schema, table))
+    if (partition.defaults.contains(column.name)) PartitionStore{*this}.put(partition);
 }
 
 }  // namespace ddb::pg

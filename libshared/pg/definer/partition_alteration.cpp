@@ -205,14 +205,23 @@ void PartitionAlteration::follow(const sql::Schema& before, const AlterCommand::
     }
     sql::Table table = *before.find_table(partition.name);
     for (sql::Column& column : table.columns) {
+      const bool has_own = partition.defaults.contains(column.name);
       if (sql::same_name(column.name, action.renamed)) column.name = action.renamed_to;
-      if (of_default && sql::same_name(column.name, change.name) && (!command_.only || (named && named->id == partition.id)))
-        column.default_sql = change.change == TableChange::set_default ? sql::recorded_default(change.text) : "";
+      if (has_own) partition.defaults[column.name] = column.default_sql;
+      if (!of_default || !sql::same_name(column.name, change.name)) continue;
+      sql::Column changed = column;
+      changed.default_sql = change.change == TableChange::set_default ? sql::recorded_default(change.text) : "";
+      // As in PostgreSQL, a change of an identity does not reach the partitions.
+      const bool stays = has_own && (identity_of(column) != sql::Identity::none || identity_of(changed) != sql::Identity::none);
+      if (named && named->id == partition.id) partition.defaults[column.name] = changed.default_sql;
+      else if (command_.only || stays) continue;
+      column = std::move(changed);
     }
-    take_columns(partition, table, *stored->find_table(root));
+    take_columns(partition, table, *stored);
     if (of_default) check_default_actions(partition, constraints);
     store_.put(partition);
   }
+  if (!action.dropped.empty()) store_.drop_unused(partition_sequences(before, root, action.dropped));
 }
 
 /// Translates the partition's own DEFAULTs, CHECKs and indexes again, for the types that the root's columns have now.

@@ -8,6 +8,7 @@
 
 #include "pg/define/names.hpp"
 #include "pg/define/partition_table.hpp"
+#include "pg/define/sequence.hpp"
 #include "pg/definer/attached_table.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/namespaces.hpp"
@@ -98,6 +99,9 @@ void PartitionDefiner::step(const std::string& parent, const AddPartition& added
   const auto attached = added.attaches ? std::optional{AttachedTable{*before, added.name, parent}} : std::nullopt;
   if (added.name.starts_with(temporary_prefix) != parent.starts_with(temporary_prefix))
     stop("42809", "a partition and its parent must both be temporary, or both be permanent");
+  // The counter of a serial key would end with the table, so it becomes a sequence first.
+  if (attached && sql::has_key_sequence(attached->table()) && attached->table().id < temporary_ids)
+    return execute(define::with_own_sequence(*before, attached->table())), step(parent, added);
   const PartitionBound bound = evaluated(bounds, added.bound);
   const Partition partition = bounds.add(added.name, bound);
   const Partition* const rest = bound.is_default() ? nullptr : bounds.default_partition();
@@ -125,7 +129,9 @@ void PartitionDefiner::attach(const sql::Schema& before, const AttachedTable& at
   const std::string name = sql::quote_name(table.name);
   if (!first_row("SELECT 1" + rows_where(table.name, partition.condition + " IS NOT TRUE")).empty())
     stop("23514", "partition constraint of relation \"" + table.name + "\" is violated by some row");
-  move_rows(copy_into(root) + " FROM " + name);
+  take_columns(partition, table, before);
+  check_default_actions(partition, attached.constraints(partition.condition));
+  copy_rows(root.name, " FROM " + name, true);
   const std::vector<sql::Trigger> triggers = store_.take_triggers(table.name);
   std::vector<std::string> indexes = move_below(before, as_root(table.name), partition);
   for (const std::string& create : attached.indexes()) indexes.push_back(index_on_root(create, partition));
@@ -133,11 +139,20 @@ void PartitionDefiner::attach(const sql::Schema& before, const AttachedTable& at
     if (!sql::drawn_by(column).empty())
       execute({fmt::format("ALTER TABLE {} ALTER {} DROP DEFAULT", name, sql::quote_name(column.name))});
   execute({"DROP TABLE " + name});
-  take_columns(partition, table, root);
   store_.put(partition);
   execute(indexes);
   store_.give_triggers(triggers);
   pass_rights(table.id, table.name);
+}
+
+/// The rows are not new, so constraints that are NOT VALID do not apply to them.
+void PartitionDefiner::copy_rows(const std::string& target, const std::string& from, bool checks_keys) {
+  const auto schema = store_.stored();
+  const sql::Table& table = *schema->find_table(target);
+  const std::string relaxed = without_unvalidated(table);
+  if (relaxed != table.sql) restate({{table.id, relaxed}});
+  move_rows(copy_into(table) + from, checks_keys);
+  if (relaxed != table.sql) restate({{table.id, table.sql}});
 }
 
 /// Has the partitions below a table follow it into another root. Returns the statements that create their indexes there.
@@ -146,7 +161,7 @@ std::vector<std::string> PartitionDefiner::move_below(const sql::Schema& before,
   for (const Partition& below : partitions_of(before, from.name)) {
     Partition moved = below;
     moved.root = to.root, moved.condition = sql::rebased_condition(below.condition, from.condition, to.condition);
-    take_columns(moved, *before.find_table(below.name), *store_.stored()->find_table(to.root));
+    take_columns(moved, *before.find_table(below.name), *store_.stored());
     std::ranges::move(store_.move(below, moved), std::back_inserter(indexes));
   }
   return indexes;
@@ -178,7 +193,7 @@ void PartitionDefiner::step(const std::string& parent, const DetachPartition& de
   execute(partition_as_table(*stored, *partition));
   if (!taken.all.empty()) store_.put(name, std::move(taken));
   execute(move_below(*before, *partition, as_root(name)));
-  move_rows(copy_into(*before->find_table(name)) + rows_where(partition->root, partition->condition), false);
+  copy_rows(name, rows_where(partition->root, partition->condition), false);
   remove(*partition, std::move(bounds), name);
   store_.give_triggers(triggers);
   pass_rights(partition->id, name);
@@ -289,6 +304,7 @@ std::string PartitionDefiner::drop(const DropCommand& command, bool alone) {
       if (!is_named(below, name) && !is_named(views.names, name)) with_all_rows([&] { drop_partition(name, command.cascades); });
     for (const DropCommand& some : {views, others})
       if (!some.names.empty()) relations_.drop(some, false);
+    for (const std::string& name : command.names) store_.drop_unused(partition_sequences(*schema, name));
     return "DROP TABLE";
   });
 }

@@ -29,6 +29,7 @@ class PartitionDefiner : public Definer {
   PartitionBound evaluated(const Partitioning& bounds, PartitionBound bound);
   void attach(const sql::Schema& before, const AttachedTable& attached, Partition partition);
   std::vector<std::string> move_below(const sql::Schema& before, const Partition& from, const Partition& to);
+  void copy_rows(const std::string& target, const std::string& from, bool checks_keys);
   void pass_rights(uint64_t former, const std::string& relation);
   void check_unreferenced(const Partition& partition, SqlState violation);
   void remove(const Partition& partition, Partitioning bounds, const std::string& heir);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "pg/define/names.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
@@ -68,6 +69,16 @@ std::vector<std::string> PartitionStore::move(const Partition& from, const Parti
   }
   put(to);
   return creates;
+}
+
+void PartitionStore::drop_unused(const std::vector<std::string>& sequences) {
+  for (const std::string& name : sequences) {
+    const auto schema = stored();
+    const sql::Table* const sequence = schema->find_table(name);
+    if (sequence == nullptr || !sql::drawn_from(*schema, *sequence).empty()) continue;
+    if (sequence->id >= temporary_ids || must(session().rights())->owns(sequence->id))
+      execute({"DROP TABLE " + sql::quote_name(name)});
+  }
 }
 
 std::vector<sql::Trigger> PartitionStore::take_triggers(const std::string& relation) {

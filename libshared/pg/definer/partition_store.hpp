@@ -27,6 +27,8 @@ class PartitionStore : public Definer {
   void put(const Partitioning& bounds, OwnConstraints own);
   /// Gives a partition another condition or root. Returns the statements that create the indexes again that it had to drop.
   std::vector<std::string> move(const Partition& from, const Partition& to);
+  /// Drops those of the sequences that the role owns, and that no DEFAULT draws from any more.
+  void drop_unused(const std::vector<std::string>& sequences);
   /// Drops the triggers and policies of a relation and of its partitions, and returns them.
   std::vector<sql::Trigger> take_triggers(const std::string& relation);
   /// Creates them again, wherever their relations are stored now.

@@ -9,6 +9,7 @@
 #include "pg/depend/reprinter.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/list_text.hpp"
+#include "sql/schema_text/partition_tree.hpp"
 
 namespace ddb::pg {
 
@@ -122,8 +123,14 @@ void PlannedChange::drop(const depend::Dependent& one) {
     case Part::rule:
     case Part::policy: return execute_own("DROP TRIGGER " + holder);
     case Part::column:
-    case Part::generated: return perform_all({fmt::format("ALTER TABLE {} DROP COLUMN IF EXISTS {} CASCADE", owner, name)});
-    case Part::default_value: return execute_own(fmt::format("ALTER TABLE {} ALTER COLUMN {} DROP DEFAULT", holder, name));
+    case Part::generated:
+      if (is_named(partition_key_columns(*all->find_table(one.owner)), one.name))
+        define::unsupported("CASCADE to column " + one.name + " of a partition key", "drop table " + owner + " first");
+      return perform_all({fmt::format("ALTER TABLE {} DROP COLUMN IF EXISTS {} CASCADE", owner, name)});
+    case Part::default_value:
+      if (sql::Partition::find(*all, one.owner))
+        return perform_all({fmt::format("ALTER TABLE ONLY {} ALTER {} DROP DEFAULT", owner, name)});
+      return execute_own(fmt::format("ALTER TABLE {} ALTER COLUMN {} DROP DEFAULT", holder, name));
     case Part::check:
     case Part::foreign_key:
       store_constraint_names(one.holder);

@@ -275,16 +275,20 @@ std::string RelationDefiner::truncate(const TruncateCommand& command) {
     for (const std::string& table : tables)
       if (sql::same_name(root_of(*seen, table), root)) run(sql::TruncatePhase::rows, {table});
   std::vector<std::string> statements;
+  const auto restart = [&](const std::string& name, const sql::Sequence& sequence) {
+    must(transaction().effects().restarts().note(name));
+    statements.push_back(fmt::format("SELECT setval({}, {}, 0)", sql::quote_text(name), sequence.start));
+  };
   for (const auto& name : command.restart ? tables : std::vector<std::string>{}) {
     const auto all = schema_with(name);
-    const sql::Table* const table = all->find_table(name);
+    const sql::Table* const table = Partition::find(*all, name) ? nullptr : all->find_table(name);
+    for (const std::string& own : partition_sequences(*seen, name))
+      restart(sql::quote_name(own), *sql::Sequence::of(*seen->find_table(own)));
     for (const sql::Column& column : table == nullptr ? std::vector<sql::Column>{} : table->columns) {
       const bool key = column.id == table->rowid_alias && table->id < temporary_ids;
       const std::string sequence = key ? sql::quote_name(sql::key_sequence_name(*schema, *table)) : sql::drawn_by(column);
       const auto found = sequence.empty() ? std::nullopt : sql::find_sequence(*all, sequence);
-      if (!found || (!key && !found->sequence.owned)) continue;
-      must(transaction().effects().restarts().note(sequence));
-      statements.push_back(fmt::format("SELECT setval({}, {}, 0)", sql::quote_text(sequence), found->sequence.start));
+      if (found && (key || found->sequence.owned)) restart(sequence, found->sequence);
     }
   }
   execute(statements);

@@ -245,6 +245,11 @@ std::vector<Dependent> Dependencies::read(const sql::SchemaObject& view) const {
         out.push_back(bound({Part::attribute, view.name, view.name, attribute.name}, text, typed_parts(text)));
       }
       break;
+    case sql::ObjectKind::partition:
+      if (const sql::Table* const table = schema().find_table(view.name))
+        for (const Partition own = Partition::of(view).value(); const TableExpression& one : expressions_of(*table))
+          if (one.kind == Part::default_value && own.defaults.contains(one.name)) out.push_back(read(one, *table));
+      break;
     default: break;  // it uses nothing
   }
   return out;

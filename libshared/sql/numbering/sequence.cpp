@@ -12,6 +12,7 @@
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/alter_statement.hpp"
 #include "sql/schema_text/default_text.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
@@ -160,6 +161,17 @@ std::string with_call_replaced(const Column& column, const std::string& call) {
   return edits.apply();
 }
 
+/// The same as drawn_from(), for the DEFAULTs that partitions have of their own.
+static std::string drawn_in_partition(const Schema& schema, const Table& sequence) {
+  for (const auto& [view, partition] : objects_of<PartitionDescriptor>(schema)) {
+    for (const auto& [column, value] : partition.defaults) {
+      const auto found = find_sequence(schema, drawn_by({.name = {}, .type = {}, .default_sql = value, .missing = {}}));
+      if (found && found->table->id == sequence.id) return view.name + "." + column;
+    }
+  }
+  return {};
+}
+
 std::string drawn_from(const Schema& schema, const Table& sequence) {
   for (const auto& [id, table] : schema.tables) {
     for (const Column& column : table.columns) {
@@ -168,7 +180,7 @@ std::string drawn_from(const Schema& schema, const Table& sequence) {
       if (found && found->table->id == sequence.id && id != sequence.id) return table.name + "." + column.name;
     }
   }
-  return {};
+  return drawn_in_partition(schema, sequence);
 }
 
 std::vector<std::string> sequences_of(const Schema& schema, const Table& table) {
@@ -185,7 +197,7 @@ std::vector<std::string> sequences_of(const Schema& schema, const Table& table) 
   }
   std::vector<std::string> out;
   for (const auto& [sequence, goes] : alone)
-    if (goes) out.push_back(sequence->name);
+    if (goes && drawn_in_partition(schema, *sequence).empty()) out.push_back(sequence->name);
   return out;
 }
 

@@ -325,7 +325,7 @@ std::string unfit_rows(const AlterTable& added) {
     return !checks.empty() && checks.front().has_exceptions ? "" : rows + "NOT " + added.text + " LIMIT 1";
   }
   if (added.change == Change::add_unique) {
-    std::string filled;
+    std::string filled = added.value.empty() ? "" : "(" + added.value + ")";
     const ParsedStatement columns = parse_statement(added.text);
     for (const TokenSpan term : split_row(columns, columns.all()))
       filled += (filled.empty() ? "" : " AND ") + std::string{columns.at(term.first)} + " IS NOT NULL";

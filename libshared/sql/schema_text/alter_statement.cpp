@@ -118,7 +118,7 @@ std::optional<AlterTable> parse_deferred_unique(const ParsedStatement& statement
                     .change = AlterTable::Change::add_unique,
                     .text = {}};
   if (excludes) return wanted.change = AlterTable::Change::add_exclusion, wanted.text = s.cut({0, s.tokens.size()}), wanted;
-  wanted.text = key_terms(s);
+  wanted.text = key_terms(s), wanted.value = index.where;
   return wanted;
 }
 

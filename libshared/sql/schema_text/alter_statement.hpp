@@ -21,7 +21,7 @@ struct AlterTable {
     add_check,          // ADD [CONSTRAINT name] CHECK (text)
     add_foreign_key,    // ADD [CONSTRAINT name] FOREIGN KEY text
     drop_constraint,    // DROP CONSTRAINT name, of the last two kinds; of UNIQUE and PRIMARY KEY see rebuild_table.hpp
-    add_unique,         // see deferred_unique.hpp; the text: its columns
+    add_unique,         // see deferred_unique.hpp; the text: its columns; the value: the WHERE of its index
     add_exclusion,      // see exclusion.hpp; the text: CREATE INDEX
     rename_constraint,  // RENAME CONSTRAINT name TO text
     comment,            // [ALTER [COLUMN] name] COMMENT 'text', or NULL; of the table without a name

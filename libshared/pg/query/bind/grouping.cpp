@@ -6,6 +6,7 @@
 
 #include "pg/query/bind/aggregates.hpp"
 #include "pg/query/bind/conversions.hpp"
+#include "pg/query/bind/partitions.hpp"
 #include "pg/query/tree/walk.hpp"
 
 namespace ddb::pg::queries {
@@ -125,7 +126,7 @@ class GroupingCheck {
     const auto is_grouped = [&](const sql::KeyColumn& key) {
       return is_key(source.columns.at(table.position(key.column)).value);
     };
-    return !table.primary_key.empty() && std::ranges::all_of(table.primary_key, is_grouped);
+    return !primary_key_of(table).empty() && std::ranges::all_of(primary_key_of(table), is_grouped);
   }
 
   const Context& context_;

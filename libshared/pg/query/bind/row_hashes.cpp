@@ -6,6 +6,7 @@
 
 #include "pg/query/bind/conversions.hpp"
 #include "pg/query/bind/overloads.hpp"
+#include "pg/query/bind/partitions.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/change.hpp"
 #include "pg/query/tree/walk.hpp"
@@ -101,7 +102,10 @@ From bind_sample(Binder& binder, const Node& sample, From table, const Source& s
                                   call("raise_error", dynamic, {"sample percentage must be between 0 and 100", "2202H"})});
   });
   const Node& seed = sample["repeatable"];
-  std::vector<Value> key = key_values(*table.table, table.table->declared_key(), source.id);
+  const bool is_partition = table.table->identity.kind == sql::ObjectKind::partition;  // its view has no rowids
+  const auto& parts = is_partition ? primary_key_of(*table.table) : table.table->declared_key();
+  if (parts.empty()) unsupported("TABLESAMPLE of a partition without a primary key", table.offset, "use WHERE random() < ...");
+  std::vector<Value> key = key_values(*table.table, parts, source.id);
   key.push_back(
       computed_once(seed ? bind_as(binder, oid::float8, seed, around) : resolve(binder, "random", {}, sample.offset())));
   const Value is_chosen = infix(infix(hash_of_values(key, oid::int8), Operator::times, 100, dynamic), Operator::less,
