@@ -61,8 +61,9 @@ bool is_transactional(const Command& command) {
 
 bool is_definition(const Statement& statement) {
   if (statement.is_sql()) return defines(statement.kind);
+  // The last three fire triggers, whose statements have their policies.
   return !is_one_of<CopyCommand, DeclareCommand, FetchCommand, ExecuteCommand, DoCommand, CreateAsCommand, MaterializedCommand,
-                    EndCommand>(statement.command);
+                    EndCommand, ConstraintsCommand, TruncateCommand>(statement.command);
 }
 
 bool leaves_rows(const Statement& statement) {

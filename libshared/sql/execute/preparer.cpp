@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/cause.hpp"
 #include "sql/access/policies.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/schema_text/view_path.hpp"
@@ -45,6 +46,15 @@ bool may_need_any_view(const ParsedStatement& s, const Schema& schema) {
   if (s.head.kind == StatementKind::select || schema.objects().empty()) return false;
   const auto is_table = [&](const SourceName& source) { return schema.find_table(s.name(source.name)) != nullptr; };
   return !schema.triggers.empty() || !std::ranges::all_of(sources_of(s), is_table);
+}
+
+/// A session that can evaluate policies lacks no right where they cannot be put.
+SqlError as_unsupported(SqlError error) {
+  if (!lacks_policies(error)) return error;
+  const ErrorFacts& facts = error.error.about();
+  return to_sql_error(Error{SqlState::feature_not_supported, facts.name + " is not supported here",
+                            "ddb-access(7) lists such places, among them rules: use a trigger that calls a function"}
+                          .with(Cause::lacks_policies, facts));
 }
 
 }  // namespace
@@ -96,7 +106,7 @@ SqlResult<std::shared_ptr<Plan>> Preparer::make_with_policies(const ParsedStatem
   if (policies == nullptr || stack_.statement().has_truncate_privilege || !lacks_policies(refusal))
     return std::unexpected(std::move(refusal));
   const auto secured = privileges_.authorizer().secured(s, *policies);
-  if (!secured) return std::unexpected(secured.error());
+  if (!secured) return std::unexpected(as_unsupported(secured.error()));
   auto made = make_unchecked(parse_statement(secured->sql));
   if (!made) return made.error().position.reset(), made;
   (*made)->secured = secured->table;
@@ -113,6 +123,8 @@ SqlResult<void> Preparer::authorize(const ParsedStatement& s, const ViewPaths* p
   // A temporary object changes what the names in other statements mean.
   const bool is_checked = !(*rights)->everything() || privileges_.minds_view_owners();
   if (is_checked && s.head.kind >= StatementKind::create && s.head.kind <= StatementKind::alter) work_.forget_checked_plans();
+  if (!may && settings_.options.policies != nullptr && lacks_policies(may.error()))
+    return std::unexpected(as_unsupported(may.error()));
   if (may || may.error().sqlstate == "42501") return may;
   // The session's own connection has the better message. If it accepts the statement, nobody knows what that would read.
   const auto made = make_unchecked(s);

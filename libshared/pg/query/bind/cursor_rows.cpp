@@ -12,7 +12,6 @@
 #include "pg/query/tree/refusal.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/type/name_resolver.hpp"
-#include "sql/schema_text/row_security.hpp"
 
 namespace ddb::pg::queries {
 
@@ -23,8 +22,7 @@ std::vector<std::string> cursor_key_of(const sql::Table& table, const sql::Schem
   std::vector<std::string> out;
   for (const sql::KeyColumn& part : table.primary_key) out.push_back(table.column(part.column)->name);
   const bool is_view = schema.find_view(table.name) != nullptr || schema.temporary_views.contains(table.id);
-  if (out.empty() && !is_view && table.find_column("rowid") == nullptr && !sql::RowSecurity::of(schema, table.name).enabled)
-    out.emplace_back("rowid");
+  if (out.empty() && !is_view && table.find_column("rowid") == nullptr) out.emplace_back("rowid");
   return out;
 }
 

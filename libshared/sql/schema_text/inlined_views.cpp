@@ -1,0 +1,76 @@
+#include "sql/schema_text/inlined_views.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+
+#include "sql/parse/lexer.hpp"
+#include "sql/parse/rewriter.hpp"
+#include "sql/parse/schema.hpp"
+#include "sql/parse/sources.hpp"
+#include "sql/parse/syntax_tree.hpp"
+#include "sql/schema_text/marks.hpp"
+#include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/view_text.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+std::optional<ViewText> find_view(std::span<const std::string> temporary, const std::string& name) {
+  for (const std::string& create : temporary)
+    if (const Head head = parse_statement(create).head;
+        head.tag == "CREATE VIEW" && !head.object.empty() && same_name(head.object.back(), name))
+      return ViewText::decode(create);
+  return std::nullopt;
+}
+
+/// The client may have written the comments, and one that looks like the mark of a ViewPath would borrow another role's rights.
+std::string without_marks(std::string_view query) {
+  Edits edits{query};
+  for (const std::string_view comment : comments_in(query)) {
+    const auto begin = static_cast<size_t>(comment.data() - query.data());
+    edits.replace(begin, begin + comment.size(), " ");
+  }
+  return edits.apply();
+}
+
+bool locks_rows(const ParsedStatement& query) {
+  return std::ranges::any_of(sources_of(query), [&](const SourceName& one) { return is_locked_source(query, one.name); });
+}
+
+/// Whether a part of a WITH in `s` could take the place of a relation that the query reads.
+bool may_hide_source(const ParsedStatement& s, const ParsedStatement& query) {
+  const auto sources = sources_of(query);
+  return s.tree().may_have(s.all(), [&](const SyntaxNode& node) {
+    const auto is_it = [&](const SourceName& one) { return same_name(query.name(one.name), s.name(node.token)); };
+    return node.is(NodeKind::common_table) && std::ranges::any_of(sources, is_it);
+  });
+}
+
+}  // namespace
+
+std::string with_inlined_views(const ParsedStatement& s, std::span<const std::string> temporary) {
+  const TokenSpan returning = explained_head(s).dml.returning;
+  Edits edits{s.text};
+  for (const SyntaxNode& node : s.tree().nodes()) {
+    if (!node.is(NodeKind::table) || !node.parent->is(NodeKind::source) || node.common_table != nullptr) continue;
+    if (node.span.first != node.token && !same_name(s.name(node.span.first), "temp")) continue;
+    // In RETURNING the name of the changed table means the changed row, at any depth.
+    if (is_locked_source(s, node.token) || (!returning.empty() && node.token >= returning.first)) continue;
+    const auto view = find_view(temporary, s.name(node.token));
+    if (!view) continue;
+    const std::string plain = without_marks(view->sql), query = with_inlined_views(parse_statement(plain), temporary);
+    if (locks_rows(parse_statement(view->sql)) || may_hide_source(s, parse_statement(query))) continue;
+    std::string columns;
+    for (const std::string& column : view->columns) columns += (columns.empty() ? "(" : ", ") + quote_name(column);
+    const std::string name = quote_name(view->name);
+    edits.replace(s.tokens[node.span.first].offset, s.tokens[node.token].end(),
+                  fmt::format("(WITH {0}{1}{2} AS ({3}) SELECT * FROM {0}){4}", name, columns, columns.empty() ? "" : ")", query,
+                              label_of(*node.parent) == node.token ? " AS " + name : ""));
+  }
+  return edits.apply();
+}
+
+}  // namespace ddb::sql
