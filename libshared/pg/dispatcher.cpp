@@ -40,6 +40,12 @@ void note_local_times(const AlterCommand& command, const sql::Schema& schema, No
   }
 }
 
+/// It needs all rows of its owner's tables, and shows none of them.
+bool may_rewrite_tables(const Command& command) {
+  return std::holds_alternative<AlterCommand>(command) || std::holds_alternative<DefineCommand>(command) ||
+         std::holds_alternative<SequenceCommand>(command) || std::holds_alternative<DropCommand>(command);
+}
+
 }  // namespace
 
 SqlResult<void> Dispatcher::ready_to_run(const Statement& statement) {
@@ -52,8 +58,7 @@ Tag Dispatcher::perform(Statement& statement, std::span<const sql::Parameter> pa
   const size_t outer = state.identities.size();
   for (const sql::StatedIdentity& one : statement.identities) state.identities.push_back(one);
   const auto run = [&] {
-    if (!std::holds_alternative<AlterCommand>(statement.command) && !std::holds_alternative<DefineCommand>(statement.command))
-      return dispatch(statement, parameters, rows, alone);
+    if (!may_rewrite_tables(statement.command)) return dispatch(statement, parameters, rows, alone);
     Tag done;
     connection->without_force([&] { done = dispatch(statement, parameters, rows, alone); });
     return done;

@@ -171,11 +171,7 @@ Command create_view(const Text& text, const Node& root) {
   // A temporary view always runs with the caller's rights.
   if (!temporary && options.invoker.value_or(false) != was_invoker) after.push_back(invoker_statement(name, !was_invoker));
   if (!root["replace"]) return CreateCommand{.sql = std::move(sql), .after = std::move(after)};
-  // The new query has to be good before the old one goes.
-  return ScriptCommand{"CREATE VIEW",
-                       {"EXPLAIN QUERY PLAN " + body.substr(std::string_view{" AS "}.size()),
-                        "DROP VIEW IF EXISTS " + sql::quote_name(name), std::move(sql)},
-                       std::move(after)};
+  return ScriptCommand{"CREATE VIEW", {"DROP VIEW IF EXISTS " + sql::quote_name(name), std::move(sql)}, std::move(after)};
 }
 
 sql::Table shape_of(const Text& text, const std::string& query) {

@@ -102,7 +102,7 @@ void Definer::switch_triggers(const std::string& table, const DisableTriggers& t
 
 void Definer::with_all_rows(const std::function<void()>& steps) {
   SqlResult<void> done;
-  session().without_force([&] { done = define::caught(steps); });
+  session().without_force([&] { done = connection_.policies().needing_all_rows([&] { return define::caught(steps); }); });
   must(done);
 }
 
@@ -114,12 +114,12 @@ void Definer::move_rows(const std::string& sql, bool checks_keys) {
   must(switches_.tell_session({.of_keys = !checks_keys, .of_triggers = has_triggers || before.of_triggers}));
   const auto stored = schema();
   const sql::Table* const table = stored->find_table(sql::parse_statement(sql).head.dml.table);
+  const auto move = [&] { with_all_rows([&] { execute_own(sql); }); };
   const auto done = define::caught([&] {
     // The owner needs no rights for what a definition does to its rows.
     const bool is_restricted = table != nullptr && stored->access && stored->access->revoked_from_owner(table->id) != 0;
-    if (is_restricted && !is_superuser() && must(connection_->rights())->owns(table->id))
-      as_owner(*table, [&] { execute_own(sql); });
-    else execute_own(sql);
+    if (is_restricted && !is_superuser() && must(connection_->rights())->owns(table->id)) as_owner(*table, move);
+    else move();
   });
   const auto restored = switches_.tell_session(before);
   must(done), must(restored);

@@ -140,6 +140,11 @@ std::string RelationDefiner::run_script(const ScriptCommand& command, bool alone
   if (comments && Partition::find(*schema(), sql::parse_statement(command.statements.front()).name(2))) return command.tag;
   const auto before = schema();
   const sql::Head head = command.tag == "CREATE VIEW" ? sql::parse_statement(command.statements.back()).head : sql::Head{};
+  if (!head.object.empty()) {  // the new query has to be good before the old one goes
+    const std::string query = sql::ViewText::decode(command.statements.back()).sql;
+    must(planner().add_functions_for(query));
+    must(unplaced(session().describe(query)));
+  }
   const sql::SchemaObject* const replaced =
       head.temporary || head.object.empty() ? nullptr : before->find_object(head.object.back());
   const bool own = is_own(alone);

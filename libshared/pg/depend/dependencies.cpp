@@ -276,7 +276,7 @@ Dependent Dependencies::read_query(const sql::View& view) const {
     if (!text.query.source.empty()) out.damage = "its source no longer means what it runs";
     const auto read =
         reading_.describe ? reading_.describe("SELECT * FROM " + sql::quote_name(view.name)) : std::vector<sql::ColumnInfo>{};
-    if (read || read.error().sqlstate == "42501")  // one that is broken needs nothing
+    if (read || is_named({"42501", "0A000"}, read.error().sqlstate))  // one that is broken needs nothing
       out.text.references = suggested_references(view.sql, "", schema());
   }
   return out;

@@ -4,6 +4,8 @@
 
 #include "base/rule.hpp"
 #include "pg/catalog/catalog.hpp"
+#include "pg/define/partition.hpp"
+#include "pg/define/partition_table.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -24,6 +26,7 @@ std::shared_ptr<const sql::Schema> trusted_part(const sql::Schema& schema, const
   };
   std::erase_if(out.types, is_untrusted);
   std::erase_if(out.routines, is_untrusted);
+  if (has_partitioned_tables(out)) add_partition_tables(out);
   return sql::sealed(std::move(out));
 }
 
@@ -57,10 +60,8 @@ SqlResult<Policies::Condition> Policies::condition(const sql::Schema& schema, co
 
 SqlResult<void> Policies::admits(const std::string& table) const {
   if (DDB_KEEPS("SE13.definition") && needs_ > 0)
-    return refuse(
-        "42501",
-        "permission denied for table " + table + ": row-level security applies to this role, and a definition needs all rows",
-        "use a role that the policies do not apply to");
+    return refuse("0A000", "row-level security of table " + table + " is not supported here: a definition needs all rows",
+                  "use a role that the policies do not apply to");
   if (environment_.settings->is_on("row_security") || !DDB_KEEPS("SE13.off")) return {};
   return refuse("42501", fmt::format("query would be affected by row-level security policy for table \"{}\"", table));
 }

@@ -30,6 +30,7 @@
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/firing_triggers.hpp"
+#include "sql/schema_text/inlined_views.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -71,12 +72,12 @@ std::string content_query_of(const Table* table, const Schema& schema) {
   return query + " FROM main." + quote_name(from) + " AS content";
 }
 
-/// A statement that fires the trigger and accesses only its table.
+/// A statement that fires the trigger, if it has no UPDATE OF, and accesses only its table.
 std::string event_of(const TriggerHead& trigger, const std::string& table, const std::string& column) {
   const std::string target = "main." + quote_name(table);
   if (trigger.event == StatementKind::insert) return "INSERT INTO " + target + " DEFAULT VALUES";
   if (trigger.event == StatementKind::erase) return "DELETE FROM " + target;
-  return "UPDATE " + target + " SET " + quote_name(trigger.columns.empty() ? column : trigger.columns.front()) + " = NULL";
+  return "UPDATE " + target + " SET " + quote_name(column) + " = NULL";
 }
 
 Right right_to(StatementKind change) {
@@ -237,6 +238,12 @@ struct Authorizer::Impl final : Examiner {
     return made;
   }
 
+  /// A view or a trigger may call table functions that the statement itself does not name.
+  Result<void> declare(const std::string& create) {
+    if (extend_for) extend_for(db->get(), create);
+    return db->run(create);
+  }
+
   Result<void> use(const std::shared_ptr<const Schema>& next) {
     const std::vector<std::string> own = temporary ? temporary() : std::vector<std::string>{};
     if (schema == next && own == own_objects && !is_incomplete && declared.size() <= declared_max) return {};
@@ -251,7 +258,7 @@ struct Authorizer::Impl final : Examiner {
     if (auto set = db->run("PRAGMA page_size = 512"); !set) return set;  // each empty table and index takes a page
     hook.emplace(db->get(), [this](std::string_view sql) { return declare_named(sql); });
     for (const std::string& create : own)
-      if (auto made = db->run(create); !made) return made;
+      if (auto made = declare(create); !made) return made;
     sqlite3_set_authorizer(db->get(), authorize, this);
     is_incomplete = false;
     own_objects = own;
@@ -284,7 +291,7 @@ struct Authorizer::Impl final : Examiner {
     for (const SchemaRow& row : rows) {
       if (!row.sql) continue;
       reads.reset();
-      if (auto made = db->run(*row.sql); !made) return is_incomplete = true, made;
+      if (auto made = declare(*row.sql); !made) return is_incomplete = true, made;
     }
     // A view has its columns only once all that it reads is there, and that may be younger, as after DETACH PARTITION.
     for (const SchemaRow& row : rows)
@@ -456,16 +463,15 @@ struct Authorizer::Impl final : Examiner {
         return refuse(
             access_error(SqlState::insufficient_privilege,
                          fmt::format("permission denied for view {}: its security barrier cannot be kept here", view->name),
-                         "it is for queries of PostgreSQL clients, outside of triggers and temporary views")
-                .with(Cause::lacks_policies));
+                         "it is for queries of PostgreSQL clients, outside of triggers")
+                .with(Cause::lacks_policies, {.name = "the security barrier of view " + view->name}));
       const auto partition = secured_partition(*schema, view);
       if ((table != nullptr || partition) && rights.has_policies(*schema, partition ? *partition : *table))
-        return refuse(
-            access_error(SqlState::insufficient_privilege,
-                         "permission denied for table " + touch.object +
-                             ": row-level security applies to this role, and its policies cannot be evaluated here",
-                         "they are for queries and changes of PostgreSQL clients, outside of triggers and temporary views")
-                .with(Cause::lacks_policies));
+        return refuse(access_error(SqlState::insufficient_privilege,
+                                   "permission denied for table " + touch.object +
+                                       ": row-level security applies to this role, and its policies cannot be evaluated here",
+                                   "they are for queries and changes of PostgreSQL clients, outside of triggers")
+                          .with(Cause::lacks_policies, {.name = "row-level security of table " + touch.object}));
       auto inner = touch.right != Right::select ? triggers_free_of_policies(touch, roles, rights, visits)
                    : view != nullptr            ? query_free_of_policies(executed_query_of(*view), view->id, roles, visits)
                                      : query_free_of_policies(content_query_of(table, *schema), table->id, roles, visits);
@@ -497,14 +503,14 @@ struct Authorizer::Impl final : Examiner {
       const std::string sql = runnable_sql(*trigger);
       const ParsedStatement s = parse_statement(sql);
       if (fired_by(s) != touch.right || SecurityNote::of(*trigger)) continue;
-      // NEW and OLD count as reads of the trigger's table. For a view, no policy has filtered these rows.
-      const Table* const table = schema->find_table(trigger->table);
-      const std::string on = table == nullptr ? trigger->table : stage_name(table->name);
-      const auto added = table == nullptr ? Result<std::string>{} : add_stand_in(on, table->name);
+      // NEW and OLD count as reads of the trigger's table. No policy has filtered the old rows of a view.
+      const bool is_unfiltered = schema->find_table(trigger->table) == nullptr && touch.right != Right::insert;
+      const std::string on = is_unfiltered ? trigger->table : stage_name(trigger->table);
+      const auto added = is_unfiltered ? Result<std::string>{} : add_stand_in(on, trigger->table);
       auto inside = added ? touched_by_trigger(s, *trigger, on) : std::unexpected(added.error());
       if (!inside) return std::unexpected(to_sql_error(inside.error()));
       const TriggerDescriptor& facts = descriptor_of(*trigger);
-      if (table == nullptr && touch.right != Right::insert && facts.function && !facts.is_around_view)
+      if (is_unfiltered && facts.function && !facts.is_around_view)
         inside->insert({Right::select, trigger->table, {}});  // a function gets OLD, though the body does not name it
       if (auto done = free_of_policies(*inside, roles, rights, visits); !done) return done;
     }
@@ -576,18 +582,27 @@ struct Authorizer::Impl final : Examiner {
     return verdict;
   }
 
+  /// Of a table, a view or a stand-in.
+  std::string assignable_column(const std::string& relation) const {
+    if (const Table* const table = schema->find_table(relation))
+      return std::ranges::find(table->columns, Generated::no, &Column::generated)->name;
+    const auto all = Query::prepare(db->get(), "SELECT * FROM main." + quote_name(relation));
+    return all && all->columns() > 0 ? sqlite3_column_name(all->get(), 0) : "";
+  }
+
   /// The accesses of the trigger, as if it were defined on `table`.
   Result<std::set<Touch>> touched_by_trigger(const ParsedStatement& s, const Trigger& trigger, const std::string& table) {
     Edits edits{s.text};
     const TriggerHead head = parse_trigger(s);
     if (!head.instead_of.empty())
       edits.replace(s.tokens[head.instead_of.first].offset, s.tokens[head.instead_of.last - 1].end(), "BEFORE");
+    if (const size_t on = head.table.first - 1; !head.columns.empty())  // these may be generated, which no UPDATE can name
+      edits.replace(s.tokens[on - 2 * head.columns.size()].offset, s.tokens[on].offset, {});
     edits.replace(s.tokens[head.table.first].offset, s.tokens[head.table.last - 1].end(), " main." + quote_name(table));
     const std::string create = edits.apply(s.tokens.front().offset, s.tokens.back().end());
-    const auto first = Query::prepare(db->get(), "SELECT * FROM main." + quote_name(table));
-    const std::string column = first && first->columns() > 0 ? sqlite3_column_name(first->get(), 0) : "";
+    const std::string column = assignable_column(table);
     replaces = replaces || std::ranges::any_of(trigger_steps(s), is_replace);
-    if (auto made = db->run(create); !made) return std::unexpected(made.error());
+    if (auto made = declare(create); !made) return std::unexpected(made.error());
     of_trigger_alone = true;
     auto inside = touched_by(event_of(head, table, column));
     of_trigger_alone = false;
@@ -761,7 +776,10 @@ SqlResult<Secured> Authorizer::secured(const ParsedStatement& s, PolicyReader& r
   const auto schema = impl_->schema;
   if (schema == nullptr || impl_->is_incomplete)
     return std::unexpected(to_sql_error({Code::try_again, "cannot determine what the statement reads", {}, {}}));
-  return impl_->without_stand_ins(with_policies(s, *schema, *impl_->all_roles, *impl_->grants, *impl_->self, *impl_, reader));
+  const auto secure = [&](const ParsedStatement& one) {
+    return impl_->without_stand_ins(with_policies(one, *schema, *impl_->all_roles, *impl_->grants, *impl_->self, *impl_, reader));
+  };
+  return impl_->own_objects.empty() ? secure(s) : secure(parse_statement(with_inlined_views(s, impl_->own_objects)));
 }
 
 SqlResult<void> Authorizer::permits_waivers(const ParsedStatement& s, const std::shared_ptr<const Schema>& schema,

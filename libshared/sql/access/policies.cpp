@@ -8,6 +8,7 @@
 
 #include "sql/access/harmless_conditions.hpp"
 #include "sql/access/policy_roles.hpp"
+#include "sql/access/rowid_uses.hpp"
 #include "sql/parse/assignments.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -115,6 +116,9 @@ class Securer {
     if (!error_) error_ = to_sql_error(access_error(state, std::move(message), std::move(hint)));
   }
   void cannot(const std::string& object, std::string_view why) {
+    fail(SqlState::feature_not_supported, fmt::format("row-level security of {} is not supported here: {}", object, why));
+  }
+  void deny(const std::string& object, std::string_view why) {
     fail(SqlState::insufficient_privilege,
          fmt::format("permission denied for {}: row-level security applies to this role, and {}", object, why));
   }
@@ -126,9 +130,7 @@ class Securer {
   }
   template <class Found>
   Found found(Result<Found> result) {
-    if (!result)
-      fail(SqlState::insufficient_privilege,
-           "permission denied: cannot determine where policies belong: " + result.error().message);
+    if (!result) cannot("this statement", result.error().message);
     return std::move(result).value_or(Found{});
   }
 
@@ -186,8 +188,11 @@ class Securer {
     if (of_partition && uses.front().view != uses.back().view) cannot("table " + partition_->name, "a view cannot change it");
     const Text of_target{s, text.head, lent && !of_partition ? *lent : text.rights};
     const bool restricts_target = is_restricted(of_partition ? &*partition_ : target, of_target.rights);
-    const bool replaces_target = restricts_target || lent;
-    Edits edits{s.text}, probe = replaces_target ? stand_in_for_target(text, *target) : Edits{s.text};
+    const bool fills_view = change.schema.empty() && std::ranges::any_of(touched, changes_it) && is_insert_into_view(text.head);
+    const bool replaces_target = restricts_target || lent || fills_view;
+    Edits edits{s.text}, probe = fills_view        ? stand_in_for_view(text)
+                                 : replaces_target ? stand_in_for_target(text, *target)
+                                                   : Edits{s.text};
     for (const ReadSource& source : sources) {
       const auto owner = text.stored ? std::nullopt : examiner_.lent_rights(s, source.name);
       secure_source({s, text.head, owner ? *owner : text.rights, text.stored, owner.has_value(), text.is_locked}, source,
@@ -228,8 +233,8 @@ class Securer {
     const std::string& object = table != nullptr ? table->name : view->name;
     const std::string columns = found(examiner_.add_stand_in(read_stand_in(object), object));
     const std::string alias = source.alias == source.name ? " AS " + quote_name(name) : "";
-    std::string rows =
-        table != nullptr ? visible_rows(text, source, *table, harmless) : rows_of_view(*view, columns, text.locks(source));
+    std::string rows = table != nullptr ? visible_rows(text, source, *table, harmless, rowid_results(s, source, *table, edits))
+                                        : rows_of_view(*view, columns, text.locks(source));
     // SE14: the root's policies do not hold for a partition, so its bounds keep the statement from the rows that they hide.
     if (is_barrier_view(view) || (view != nullptr && view->kind() == ObjectKind::partition)) {
       const std::string label = fmt::format("visible_{}", ++names_);
@@ -244,21 +249,25 @@ class Securer {
     probe.replace(begin, end, quote_name(read_stand_in(object)) + alias);
   }
 
-  std::string visible_rows(const Text& text, const ReadSource& source, const Table& table, const HarmlessConditions& harmless) {
-    const ParsedStatement& s = text.s;
-    const auto is_rowid = [&](const SyntaxNode& node) {
-      const std::string name = node.is(NodeKind::column) ? to_lower(s.name(node.token)) : "";
-      if ((name != "rowid" && name != "_rowid_" && name != "oid") || table.find_column(name) != nullptr) return false;
-      return qualifier_of(node) == SyntaxNode::no_token || same_name(s.name(qualifier_of(node)), s.name(source.alias));
-    };
-    if (s.tree().may_have(s.all(), is_rowid))
+  /// A subquery has no rowids. Returns the results that give them to the statement as columns, each behind a comma.
+  std::string rowid_results(const ParsedStatement& s, const ReadSource& source, const Table& table, Edits& edits) {
+    const RowidUses uses{s, source.name, table};
+    if (uses.names().empty()) return {};
+    if (table.identity.kind == ObjectKind::partition || !uses.hide_from_stars(edits))
       cannot("table " + table.name, "the statement needs its rowids: give it a primary key");
+    std::string out;
+    for (const std::string& name : uses.names()) out += fmt::format(", {0} AS {0}", name);
+    return out;
+  }
+
+  std::string visible_rows(const Text& text, const ReadSource& source, const Table& table, const HarmlessConditions& harmless,
+                           const std::string& rowids) {
     const std::string alias = fmt::format("visible_{}", ++names_);
     if (same_name(alias, changed_)) cannot("table " + table.name, "a policy needs the name " + alias);
     RowTests tests = tests_of(table, "select", false, alias, text.rights);
     if (text.locks(source)) std::ranges::move(tests_of(table, "update", false, alias, text.rights), std::back_inserter(tests));
     const bool merges = !text.stored && harmless.surround(source);
-    return fmt::format("SELECT * FROM main.{} AS {} WHERE {}{}", quote_name(table.name), alias, all_met(tests),
+    return fmt::format("SELECT *{} FROM main.{} AS {} WHERE {}{}", rowids, quote_name(table.name), alias, all_met(tests),
                        merges ? "" : harmless.of_source(source, alias) + " LIMIT -1 OFFSET 0");
   }
 
@@ -267,7 +276,7 @@ class Securer {
     auto owner = examiner_.rights_of_view(view.id);
     if (owner && view.kind() == ObjectKind::partition) owner->lift_force();
     const std::string query = without_truth_words(in_main(ViewText::decode(runnable_sql(view)).sql));
-    if (!owner) cannot("view " + view.name, "its owner does not exist any more");
+    if (!owner) deny("view " + view.name, "its owner does not exist any more");
     if (!takes_step()) return {};
     const std::string rows = secured({.s = parse_statement(query), .rights = *owner, .stored = true, .is_locked = is_locked});
     return fmt::format("WITH visible_{0}({1}) AS ({2}) SELECT * FROM visible_{0}", ++names_, columns, rows);
@@ -285,8 +294,7 @@ class Securer {
     const auto ids = role_ids_of(policy, grants_, roles_);
     for (size_t i = 0; i < ids.size(); ++i) {
       if (!ids[i])
-        cannot("table " + table.name,
-               fmt::format("policy {} is for role {}, which does not exist", policy.name, policy.roles[i]));
+        deny("table " + table.name, fmt::format("policy {} is for role {}, which does not exist", policy.name, policy.roles[i]));
       if (!ids[i] || rights.acts_as(*ids[i])) return true;
     }
     return false;
@@ -358,6 +366,19 @@ class Securer {
     if (!change.upsert.empty() && !error_)
       probe.replace(s.tokens[change.upsert.first + 1].end(), s.tokens[upserts.front().key.last].offset, " ");
     return probe;
+  }
+
+  bool is_insert_into_view(const Head& head) const {
+    const View* const view = schema_.find_view(head.dml.table);
+    return head.kind == StatementKind::insert && view != nullptr && view->kind() == ObjectKind::view;
+  }
+
+  /// RETURNING names the view, but gets only the rows that the statement has given to its triggers.
+  Edits stand_in_for_view(const Text& text) {
+    Table view;
+    view.name = text.head.dml.table;
+    (void)found(examiner_.add_stand_in(stage_name(view.name), view.name));
+    return rename_target(text.s, text.head.dml, view);
   }
 
   /// `reads`: it names columns of the table's rows, which then have to be visible.

@@ -23,10 +23,10 @@ struct Notes : Talk {
       REQUIRE(does(*this, text));
   }
 
-  bool refuses(const std::string& text) {
+  bool refuses(const std::string& text, const std::string& state = "42501") {
     const std::string said = rows(*this, text);
-    if (!said.starts_with("E 42501")) MESSAGE(text << " -> " << said);
-    return said.starts_with("E 42501");
+    if (!said.starts_with("E " + state)) MESSAGE(text << " -> " << said);
+    return said.starts_with("E " + state);
   }
 };
 
@@ -48,13 +48,16 @@ TEST_CASE("SE13: what cannot be given its policies is refused") {
   REQUIRE(does(notes, "CREATE TABLE seen (body text); CREATE TEMP VIEW mine AS SELECT * FROM note"));
   REQUIRE(does(notes, "CREATE TRIGGER look AFTER INSERT ON seen BEGIN UPDATE seen SET body = (SELECT max(body) FROM note); END"));
   for (const char* const text :
-       {"INSERT INTO seen VALUES ('')", "SELECT * FROM mine", "SELECT * FROM note, mine",
+       {"INSERT INTO seen VALUES ('')", "WITH note AS (SELECT 1) SELECT * FROM \"pg_temp.mine\" CROSS JOIN note ON 1",
+        "SELECT * FROM mine FOR UPDATE", "INSERT INTO seen AS s VALUES ('') RETURNING (SELECT max(body) FROM mine)",
         "SELECT who FROM main.note CROSS JOIN seen ON 1",
         "UPDATE note SET body = (SELECT max(who) FROM main.note CROSS JOIN seen ON 1)",
         "UPDATE main.note SET body = '' WHERE 1 = 1 = 1", "REPLACE INTO note VALUES (2, 'ada', '', false)",
-        "UPDATE OR REPLACE note SET id = 2", "SELECT rowid FROM note", "SELECT 1 WHERE (2, 'bob', 'secret', 0) IN note = 1 = 1",
+        "UPDATE OR REPLACE note SET id = 2", "SELECT note.rowid FROM note NATURAL JOIN seen CROSS JOIN seen s ON 1",
+        "SELECT *, note.rowid FROM note CROSS JOIN seen ON 1", "SELECT 1 WHERE (2, 'bob', 'secret', 0) IN note = 1 = 1",
         "CREATE TEMP TABLE seen (a); INSERT INTO main.seen VALUES ('')"})
-    CHECK(notes.refuses(text));
+    CHECK(notes.refuses(text, "0A000"));
+  CHECK(rows(notes, "SELECT rowid, mine.body FROM note, mine") == "1|1");
   CHECK(rows(notes, "SELECT who FROM main.note") == "ada");
   CHECK(rows(notes, "SELECT (2, 'bob', 'secret', 0) IN note") == "f");
 
@@ -73,7 +76,7 @@ TEST_CASE("SE9, SE13: a trigger is judged however it is fired") {
     REQUIRE(does(notes, "INSERT INTO parent VALUES (1); INSERT INTO child VALUES (1)"));
     REQUIRE(does(notes, "CREATE TRIGGER look AFTER DELETE ON child BEGIN INSERT INTO seen SELECT body FROM " + table + "; END"));
     for (const char* const text : {"DELETE FROM parent", "TRUNCATE child", "UPDATE OR REPLACE parent SET id = 1"})
-      CHECK(notes.refuses(text));
+      CHECK(notes.refuses(text, table == "note" ? "0A000" : "42501"));
     CHECK(does(notes, "INSERT INTO parent VALUES (2)"));
   }
 }
@@ -83,6 +86,17 @@ TEST_CASE("SE13: a view has its owner's policies also within a superuser's view"
   REQUIRE(does(notes, "CREATE VIEW adas AS SELECT body FROM note"));
   REQUIRE(does(notes, "RESET ROLE; CREATE VIEW around AS SELECT * FROM adas; GRANT SELECT ON around TO ada"));
   CHECK(rows(notes, "SET ROLE ada; SELECT * FROM around") == "1");
+}
+
+TEST_CASE("SE13: a comment in a temporary view borrows no rights from a view that is changed") {
+  Notes notes;
+  REQUIRE(does(notes, "SET ROLE boss; CREATE VIEW one AS SELECT id, body FROM note WHERE id = 1; GRANT ALL ON one TO ada"));
+  REQUIRE(does(notes, "SET ROLE ada"));
+  for (const std::string path : {"0", "1"}) {
+    REQUIRE(does(notes, "CREATE OR REPLACE TEMP VIEW forged AS SELECT n.body FROM note /* through " + path +
+                            " */ n CROSS JOIN (SELECT 1) ON 1"));
+    CHECK(rows(notes, "UPDATE one SET body = (SELECT max(body) FROM forged) RETURNING body") == "1");
+  }
 }
 
 TEST_CASE("SE13: TRUNCATE empties a partition under FORCE ROW LEVEL SECURITY") {
@@ -171,9 +185,9 @@ TEST_CASE("SE13: a policy keeps the schema that its author's path has found") {
 TEST_CASE("SE13: a constraint is not validated against the rows that a policy leaves") {
   Notes notes;
   REQUIRE(does(notes, "CREATE TABLE remark (note int); INSERT INTO remark VALUES (2)"));
-  CHECK(notes.refuses("ALTER TABLE remark ADD FOREIGN KEY (note) REFERENCES note"));
+  CHECK(notes.refuses("ALTER TABLE remark ADD FOREIGN KEY (note) REFERENCES note", "0A000"));
   REQUIRE(does(notes, "CREATE FUNCTION is_free(int) RETURNS bool LANGUAGE sql AS 'SELECT $1 NOT IN (SELECT id FROM note)'"));
-  CHECK(notes.refuses("ALTER TABLE remark ADD CHECK (is_free(note))"));
+  CHECK(notes.refuses("ALTER TABLE remark ADD CHECK (is_free(note))", "0A000"));
 }
 
 TEST_CASE("SE13: a policy calls no function of a third role") {
@@ -199,7 +213,7 @@ TEST_CASE("SE13: names that the role chooses do not change what a policy means")
   REQUIRE(does(notes, "CREATE FUNCTION lower(text) RETURNS text LANGUAGE sql AS $$ SELECT 'ada'::text $$"));
   CHECK(rows(notes, "SELECT max(body) FROM note") == "1");
   REQUIRE(does(notes, "CREATE TABLE visible_1 (who text, open boolean)"));
-  CHECK(notes.refuses("INSERT INTO visible_1 VALUES ('ada', true) RETURNING (SELECT max(body) FROM note)"));
+  CHECK(notes.refuses("INSERT INTO visible_1 VALUES ('ada', true) RETURNING (SELECT max(body) FROM note)", "0A000"));
 }
 
 TEST_CASE("SE13: a policy is not guessed at") {
