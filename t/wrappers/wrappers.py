@@ -102,18 +102,6 @@ class OnEachTable(Wrapper):
             self.tables.add(own_name(table))
 
 
-class Policy(Wrapper):
-    """SQLite's dialect has no statements for policies, so there a client of PostgreSQL's protocol sends them."""
-
-    def created(self, run, table):
-        steps = [
-            f"ALTER TABLE {table} ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY",
-            f"CREATE POLICY wrapping ON {table} USING (length(current_user) > 0)",
-        ]
-        if run.attempt(*steps) if run.is_postgresql else run.administer(*steps):
-            self.tables.add(own_name(table))
-
-
 class SecondConnection(Wrapper):
     """Another session sends the definitions, after the first has read every relation."""
 
@@ -245,6 +233,8 @@ class Partition(Wrapper):
                 self.tables.add(own_name(table))
 
     def rewrite(self, run, text):
+        if sql.CREATED_TABLE.match(text) and re.search(r"\bREFERENCES\b", text, re.I):  # ddb refuses one to a partition
+            return re.sub(rf"\bREFERENCES\s+{sql.NAME}\s*(\([^)]*\))?", "", text, flags=re.I)
         found = re.match(rf"\s*ALTER\s+TABLE\s+({sql.NAME})\s+(ADD|DROP|RENAME|ALTER\b.*\bTYPE)\s+(\w+)", text, re.I | re.S)
         own = ("TO", "CONSTRAINT", "PRIMARY", "UNIQUE", "FOREIGN", "CHECK", "EXCLUDE")
         if found and own_name(found[1]) in self.tables and found[3].upper() not in own:
@@ -432,7 +422,7 @@ class InFunction(Wrapper):
 
 
 class Uncommitted(Wrapper):
-    """Neighbouring queries and changes share a transaction, which has also rewritten each table that they name."""
+    """Neighbouring queries and changes share a transaction, which has rewritten each table that they name."""
 
     is_open = False
 
@@ -471,6 +461,10 @@ def sqlite_in(folder):
     return {"library": TESTS.parent / "build" / folder / "lib/libsqlite3.so.0"}
 
 
+POLICY = [
+    "ALTER TABLE {table} ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY",
+    "CREATE POLICY wrapping ON {table} USING (length(current_user) > 0)",
+]
 # Unless a schema has grants, ddb-dump leaves owners and rights out.
 DUMP_AND_LOAD = (
     "ddb-route --database {database} -c 'GRANT USAGE ON SCHEMA public TO PUBLIC' && "
@@ -495,7 +489,7 @@ WRAPPERS = [
     Setting("strict", 0.5, only=POSTGRESQL, fields={"database_settings": ["ddb.strict = on"]}),
     Setting("owner", 0.5, fields={"user": "wrapped_owner"}),
     Setting("login", 0.5, needs=["owner"], fields={"wants_password": True}),
-    Policy("policy", 0.2, needs=["owner"]),
+    OnEachTable("policy", 0.2, only=POSTGRESQL, needs=["owner"], steps={POSTGRESQL: POLICY}),
     OnEachTable("before-trigger", 0.2, first={POSTGRESQL: [IDLE_FUNCTION]}, steps=idle_triggers("BEFORE")),
     OnEachTable("after-trigger", 0.2, first={POSTGRESQL: [IDLE_FUNCTION]}, steps=idle_triggers("AFTER")),
     Interlude("pg_dump", 0.2, only=POSTGRESQL, act=pg_dump(into_postgresql=False)),

@@ -227,7 +227,8 @@ void PartitionAlteration::follow(const sql::Schema& before, const AlterCommand::
 /// Translates the partition's own DEFAULTs, CHECKs and indexes again, for the types that the root's columns have now.
 void PartitionAlteration::follow_types(const sql::Schema& before, Partition partition, const std::vector<std::string>& retyped) {
   const auto after = with_temporaries();
-  const Reading reading{.text = "", .schema = *after, .zone = state().settings.zone()};
+  Reading reading{.text = "", .schema = *after, .zone = state().settings.zone()};
+  reading.strictness = state().settings.strictness();
   const define::Text text{reading};
   const sql::Table& table = *before.find_table(partition.name);
   sql::Table changed = table;
