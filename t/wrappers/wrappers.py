@@ -477,7 +477,8 @@ def idle_triggers(moment):
     events = ("INSERT", "UPDATE", "DELETE")
     return {
         POSTGRESQL: [
-            f"CREATE TRIGGER idle_{moment} {moment} {' OR '.join(events)} ON {{table}} FOR EACH ROW EXECUTE FUNCTION public.idle()"
+            f"CREATE TRIGGER idle_{moment} {moment} {' OR '.join(events)} ON {{table}} "
+            "FOR EACH ROW EXECUTE FUNCTION public.idle()"
         ],
         SQLITE: [
             f"CREATE TRIGGER idle_{{name}}_{moment}_{event} {moment} {event} ON {{table}} BEGIN SELECT 1; END" for event in events

@@ -195,7 +195,7 @@ std::string without_unvalidated(const sql::Table& table) {
   const sql::ParsedStatement s = sql::parse_statement(table.sql);
   sql::Edits edits{table.sql};
   for (const auto& check : descriptor_of(table).checks)
-    if (!check.valid) cut_out(s, check.tokens, edits);
+    if (check.has_exceptions) cut_out(s, check.tokens, edits);  // only these let a change find a row that violates them
   for (const DeclaredKey& key : descriptor_of(table).foreign_keys)
     if (!key.valid) cut_out(s, key.tokens, edits);
   return edits.apply();

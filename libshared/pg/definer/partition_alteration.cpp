@@ -38,7 +38,7 @@ const sql::Index* own_primary_key(const sql::Table& partition) {
 }
 
 /// 42P16: the column is in the partition's own primary key.
-void check_may_be_null(const sql::Table& partition, const std::string& column) {
+void check_partition_may_be_null(const sql::Table& partition, const std::string& column) {
   const sql::Index* const key = own_primary_key(partition);
   if (key != nullptr && std::ranges::count(key->columns, altered_column(partition, column).id, &sql::KeyColumn::column) > 0)
     stop("42P16", "column \"" + column + "\" is in a primary key");
@@ -189,7 +189,7 @@ void PartitionAlteration::follow(const sql::Schema& before, const AlterCommand::
   std::vector<Partition> all = partitions_of(*stored, command_.table);
   if (named) all.push_back(*named);
   if (change.change == TableChange::drop_not_null) {
-    for (const Partition& partition : all) check_may_be_null(*before.find_table(partition.name), change.name);
+    for (const Partition& partition : all) check_partition_may_be_null(*before.find_table(partition.name), change.name);
     OwnConstraints own = store_.constraints(root);
     const auto is_dropped = [&](const OwnConstraint& one) {
       return sql::same_name(one.column, change.name) && (!named || sql::is_within(one.condition, named->condition));

@@ -100,8 +100,13 @@ void PartitionDefiner::step(const std::string& parent, const AddPartition& added
   const auto attached = added.attaches ? std::optional{AttachedTable{*before, added.name, parent}} : std::nullopt;
   if (added.name.starts_with(temporary_prefix) != parent.starts_with(temporary_prefix))
     stop("42809", "a partition and its parent must both be temporary, or both be permanent");
-  // The counter of a serial key would end with the table, so it becomes a sequence first.
-  if (attached && sql::has_key_sequence(attached->table()) && attached->table().id < temporary_ids)
+  // The counter of a serial key would end with the table, so it becomes a sequence first, unless the root's numbers that column.
+  const auto counted_key = [](const sql::Table& table) {
+    return sql::has_key_sequence(table) ? table.column(table.rowid_alias)->name : std::string{};
+  };
+  const auto above = Partition::find(*before, parent);
+  if (attached && sql::has_key_sequence(attached->table()) && attached->table().id < temporary_ids &&
+      counted_key(attached->table()) != counted_key(*before->find_table(above ? above->root : parent)))
     return execute(define::with_own_sequence(*before, attached->table())), step(parent, added);
   const PartitionBound bound = evaluated(bounds, added.bound);
   const Partition partition = bounds.add(added.name, bound);
