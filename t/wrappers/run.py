@@ -17,7 +17,7 @@ import statements as sql
 from clients import LOST
 from lockstep import REFUSED, Fault, Lockstep, agree
 from servers import Cluster, Ports, Server
-from wrappers import WRAPPERS
+from wrappers import WRAPPERS, OnEachTable, Setting
 
 VERDICTS = ["equal", "fault", "listed", "refused", "open", "unwrapped", "changed", "differs-alone"]
 READ_RELATIONS_MAX = 12
@@ -129,11 +129,10 @@ class Examination:
 
 
 def can_pair(one, other):
-    """One that runs in PostgreSQL has no further part in ddb, and two of a kind would undo each other."""
-    kinds = type(one), type(other)
-    if "pg_dump-into-postgresql" in (one.name, other.name) and {one.name, other.name} & {"group", "spread", "split", "restart"}:
-        return False
-    return kinds[0] is not kinds[1] or (kinds[0].__name__ in ("Setting", "OnEachTable") and "sqlite" not in one.name)
+    """Two of a kind would undo each other. After a load into PostgreSQL, only what has shaped the dump tests ddb."""
+    if "pg_dump-into-postgresql" in (one.name, other.name):
+        return bool({one.name, other.name} & {"strict", "owner", "policy", "before-trigger", "partition", "partitioned", "view"})
+    return type(one) is not type(other) or (isinstance(one, (Setting, OnEachTable)) and "sqlite" not in one.name)
 
 
 def passes(scripts, options):
@@ -148,7 +147,7 @@ def passes(scripts, options):
         families[script.name.partition("/")[0]].append(script)
     for family in families.values():
         chosen = choice.sample(family, max(1, round(len(family) * options.part)))
-        suitable = [wrapper for wrapper in wrappers if family[0].dialect in wrapper.dialects]
+        suitable = [wrapper for wrapper in wrappers if wrapper.suits(family[0])]
         choice.shuffle(suitable)
         turns = itertools.cycle(suitable)
         for script in chosen:
@@ -157,7 +156,7 @@ def passes(scripts, options):
     pairs = [pair for pair in itertools.combinations(wrappers, 2) if can_pair(*pair)]
     choice.shuffle(pairs)
     for pair in itertools.islice(itertools.cycle(pairs), options.pairs):
-        suitable = [one for family in families.values() for one in family if all(one.dialect in each.dialects for each in pair)]
+        suitable = [one for family in families.values() for one in family if all(each.suits(one) for each in pair)]
         if suitable:
             yield choice.choice(suitable), [wrapper.name for wrapper in pair]
 
@@ -185,7 +184,7 @@ def main():
     ]
     by_script = collections.defaultdict(list)
     for script, names in passes(scripts, options):
-        if all(script.dialect in wrapper.dialects for wrapper in WRAPPERS if wrapper.name in names):
+        if all(wrapper.suits(script) for wrapper in WRAPPERS if wrapper.name in names):
             by_script[script.name].append(names)
 
     cluster = Cluster(f"cluster-{options.base}", options.base)

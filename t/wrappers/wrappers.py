@@ -29,6 +29,9 @@ class Wrapper:
     def fresh(self):
         return copy.deepcopy(self)
 
+    def suits(self, script):
+        return script.dialect in self.dialects
+
     def missing(self):
         """What this machine lacks for it."""
 
@@ -291,6 +294,10 @@ class Filled(Wrapper):
     SIZE_MAX = 4096
     TURN = 25  # statements
 
+    def suits(self, script):
+        """The recorded scripts draw numbers and random values, which further rows would change."""
+        return not script.name.startswith("scripts/")
+
     def open(self, run):
         self.sizes = sorted({size + step for size in thresholds("rows") if 64 <= size <= self.SIZE_MAX for step in (-1, 0, 1)})
         run.settings.append(f"SET ddb.batches = {self.batches}" if run.is_postgresql else f"PRAGMA batches = {self.batches}")
@@ -326,7 +333,9 @@ class Filled(Wrapper):
             return
         rests = ["".join(", " + self.literal(run, value) for value in row[1:]) for row in rows]
         added = ", ".join(f"({1000 + i}{rests[i % len(rows)]})" for i in range(run.random.choice(self.sizes) - len(rows)))
-        if run.attempt(f"INSERT INTO {table} ({', '.join(columns)}) VALUES {added}", *["ANALYZE"] * (run.random.random() < 0.5)):
+        if run.attempt(
+            f"INSERT INTO {table} ({', '.join(columns)}) VALUES {added}", *[f"ANALYZE {table}"] * (run.random.random() < 0.5)
+        ):
             self.table, self.undo, self.left = name, [f"DELETE FROM {table} WHERE {columns[0]} >= 1000"], self.TURN
 
     def omits(self, run, text):

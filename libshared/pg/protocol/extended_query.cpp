@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "pg/protocol/binary_records.hpp"
+#include "pg/query/tree/type_rules.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/head.hpp"
 
@@ -39,10 +40,11 @@ SqlResult<std::vector<sql::Parameter>> parameters_of(const Bind& message, const 
     const auto& formats = message.parameter_formats;
     const Format format = formats.empty() ? Format::text : formats.size() == 1 ? formats[0] : formats[i];
     const bool exact = types[i] == oid::numeric && (!statement.is_sql() || statement.written.parameters.contains(i + 1));
+    const bool is_oid = format == Format::binary && (queries::is_object_number(types[i]) || types[i] == regproc);
     auto value = exact ? take_digits(*message.values[i], format)
                  : format == Format::binary && has_records(types[i])
                      ? take_records(*message.values[i], types[i], *state.environment.whole_schema())
-                     : take_value(*message.values[i], types[i], format, state.settings.zone());
+                     : take_value(*message.values[i], is_oid ? oid::oid : types[i], format, state.settings.zone());
     if (!value) {
       value.error().error.hint = fmt::format("it is the value of ${}", i + 1);
       return std::unexpected(value.error());

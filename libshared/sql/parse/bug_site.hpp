@@ -15,8 +15,8 @@ namespace ddb::sql::bugs {
 namespace optimization {
 constexpr Optimizations flattening = 0x1, window_inverses = 0x2, distinct = 0x10, transitivity = 0x80, unused_joins = 0x100,
                         count_of_view = 0x200, push_down = 0x1000, join_reduction = 0x2000, constant_propagation = 0x8000,
-                        bloom_filters = 0x8'0000, indexed_expressions = 0x100'0000, unused_columns = 0x400'0000,
-                        order_of_subquery = 0x1000'0000, exists_as_join = 0x4000'0000;
+                        bloom_filters = 0x8'0000, indexed_expressions = 0x100'0000, coroutines = 0x200'0000,
+                        unused_columns = 0x400'0000, order_of_subquery = 0x1000'0000, exists_as_join = 0x4000'0000;
 }  // namespace optimization
 
 /// A node of a statement, which may have the form of a bug.

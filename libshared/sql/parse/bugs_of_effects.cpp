@@ -25,6 +25,11 @@ bool may_have_volatile_subquery(const BugSite& at) {
   return has_subquery(at, at.node) && effects_of(at.s, at.schema).volatility != Volatility::stable;
 }
 
+/// SQLite may make a subquery, a view or a part of WITH the inner loop, and compute it anew for each outer row.
+bool is_volatile_join(const BugSite& at) {
+  return at.node.children.size() > 1 && effects_of(at.s, at.schema).volatility != Volatility::stable;
+}
+
 /// The operands of AND or OR that have no subquery, and so would be computed before an earlier one that has.
 std::vector<const SyntaxNode*> overtaking_operands(const BugSite& at) {
   std::vector<const SyntaxNode*> out;
@@ -65,6 +70,7 @@ constexpr SqliteBug table_of_effects[] = {
     {"a pushed-down subquery runs twice", 46, any_minor, optimization::push_down, NodeKind::where, may_have_volatile_subquery},
     {"a pushed-down subquery runs twice", 46, any_minor, optimization::push_down, NodeKind::on, may_have_volatile_subquery},
     {"a pushed-down subquery runs twice", 46, any_minor, optimization::push_down, NodeKind::having, may_have_volatile_subquery},
+    {"a joined subquery runs for each row", 41, any_minor, optimization::coroutines, NodeKind::from, is_volatile_join},
     {"EXISTS as a join runs for each row", 51, any_minor, optimization::exists_as_join, NodeKind::exists,
      may_have_volatile_subquery},
     {"a subquery is computed last", 51, any_minor, 0, NodeKind::conjunction, depends_on_order, keep_operands_in_turn},

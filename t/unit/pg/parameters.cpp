@@ -46,4 +46,6 @@ TEST_CASE("a parameter is read as a literal of its type is") {
   REQUIRE(does(talk, "CREATE TABLE t (n numeric UNIQUE); INSERT INTO t VALUES ('Infinity')"));
   CHECK(run_with(talk, "INSERT INTO t VALUES ($1)", {}, {"inf"}).contains("E 23505"));
   CHECK(run_with(talk, "SELECT $1::\"char\"", {}, {"\\101"}).contains("D A"));
+  const Bytes by_number = parse("", "SELECT $1::text", {oid::regtype}) + bound("", "", {number(oid::int4, 4)}, Format::binary);
+  CHECK(talk.ask(by_number + execute("") + sync_point()).contains("D integer"));
 }

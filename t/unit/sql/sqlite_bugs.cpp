@@ -197,6 +197,8 @@ std::vector<BugCase> effect_cases() {
       {"an unused result is not computed", "SELECT count(*) FROM (SELECT nextval('s') FROM pot LIMIT 2)", "2 2"},
       {"a pushed-down subquery runs twice", "SELECT id FROM (SELECT DISTINCT id FROM pot) WHERE id = (SELECT nextval('s'))",
        "1 1"},
+      {"a joined subquery runs for each row",
+       "SELECT count(DISTINCT n) FROM pot, (SELECT nextval('s') AS n FROM pot LIMIT -1 OFFSET 0)", "3 3"},
       {"EXISTS as a join runs for each row", "SELECT id FROM pot WHERE EXISTS (SELECT 1 FROM lid WHERE nextval('s'))", "1 2 3 1"},
       {"a subquery is computed last", "SELECT id FROM pot WHERE (SELECT pot.id) < 3 OR nextval('s') > 1", "1 2 1"},
       {"a subquery is computed last", "SELECT CASE WHEN (SELECT pot.id) > 2 AND(nextval('s')) THEN 1 ELSE 0 END FROM pot",
