@@ -96,6 +96,23 @@ struct IndexKey {
   uint32_t type = oid::unknown;
 };
 
+/// The order of its type that a key needs; empty: none. `place`: among the keys that `words` describes.
+std::string order_of_key(const sql::Schema& schema, const queries::Value& value, bool is_column, const sql::Table& table,
+                         const sql::IndexWords& words, size_t place, KeyUse use) {
+  // Queries find the index of an expression only if it compares bytes.
+  const bool is_ordered = use == KeyUse::plain ? is_column && (words.method.empty() || words.method == "hash")
+                                               : use != KeyUse::exclusion || !is_range(value.type());
+  const std::string order = is_ordered ? key_order(schema, value.kind, words, place) : "";
+  return (!is_column || table.id >= temporary_ids) && sql::has_byte_equality(order) ? "" : order;
+}
+
+/// The name behind the COLLATE in which SQL ends; empty: it ends otherwise.
+std::string last_collation(std::string_view sql) {
+  const sql::ParsedStatement s = sql::parse_statement(sql);
+  const size_t size = s.tokens.size();
+  return size > 2 && s.is(size - 2, "COLLATE") ? s.name(size - 1) : "";
+}
+
 /// Of an IndexElem, which stands in `part`.
 IndexKey index_key(const Text& text, const Node& key, Part part, const sql::Table& table, sql::IndexWords& words, KeyUse use) {
   queries::Value value = queries::column_value("", std::string{key["name"].text()});
@@ -111,15 +128,12 @@ IndexKey index_key(const Text& text, const Node& key, Part part, const sql::Tabl
     words.columns.front().operator_class = "tsvector_ops";
   if (words.columns.size() == 1 && words.method == "gin" && words.columns.front().operator_class.empty())
     words.columns.front().operator_class = stated_gin_class(value.type(), table.find_column(key["name"].text()));
-  // Queries find the index of an expression only if it compares bytes.
-  const bool is_ordered = use == KeyUse::plain ? key["name"] && (words.method.empty() || words.method == "hash")
-                                               : use != KeyUse::exclusion || !is_range(value.type());
   if (use == KeyUse::unique && key["expr"] && value.kind.exact) value = queries::ordered(std::move(value));
   const auto named = queries::find_collation_named(text.schema(), text.reading().path, key["collation"]);
   if (named && key["collation"] && *named != queries::chosen_collation(value.kind))
     words.columns.back().collation = named->empty() ? "default" : *named;
-  std::string type_order = is_ordered ? key_order(text.schema(), value.kind, words, words.columns.size() - 1) : "";
-  if ((!key["name"] || table.id >= temporary_ids) && sql::has_byte_equality(type_order)) type_order.clear();
+  const std::string type_order =
+      order_of_key(text.schema(), value, bool{key["name"]}, table, words, words.columns.size() - 1, use);
   const std::string collation = named ? sql::collate_clause(type_order) : own_collation(key["collation"]);
   if (const sql::Column* const column = table.find_column(key["name"].text()); use == KeyUse::equal_nulls)
     value = column != nullptr ? queries::with_equal_nulls(*column) : queries::with_equal_nulls(std::move(value));
@@ -174,6 +188,24 @@ Unique exclusion_of(const Text& text, const Node& node, const sql::Table& table)
   if (const Node& where = node["where_clause"])
     out.exclusion += " WHERE " + stored_immutable({text, where, text.enclosed(where)}, table);
   return out;
+}
+
+std::string key_in_place_of(const Expression& key, const sql::Table& table, const sql::Index& index, size_t position) {
+  const sql::IndexDescriptor& declared = descriptor_of(index);
+  const KeyUse use = declared.exclusion                ? KeyUse::exclusion
+                     : declared.uniqueness.equal_nulls ? KeyUse::equal_nulls
+                     : index.unique                    ? KeyUse::unique
+                                                       : KeyUse::plain;
+  queries::Value value = stored_key(key, table).value;
+  if (use == KeyUse::unique && value.kind.exact) value = queries::ordered(std::move(value));
+  const size_t place = declared.exclusion ? declared.exclusion->keys.at(position).place : position;
+  const std::string order = order_of_key(key.text.schema(), value, false, table, declared.words, place, use);
+  if (use == KeyUse::equal_nulls) value = queries::with_equal_nulls(std::move(value));
+  const std::string sql = print(value), former = last_collation(declared.columns.at(position));
+  // One of SQLite's collations may stand behind the expression, and then no source has it.
+  const bool keeps_former = order.empty() && last_collation(sql).empty() && queries::is_string(value.type()) &&
+                            is_named({"nocase", "rtrim", "binary"}, sql::to_lower(former));
+  return sql + (keeps_former ? " COLLATE " + former : sql::collate_clause(order));
 }
 
 std::string behind_table(const sql::Index& index) {

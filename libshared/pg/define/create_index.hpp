@@ -20,6 +20,8 @@ Unique copied_exclusion(const sql::Table& table, const sql::Index& index, const 
 
 /// What LIKE makes of an index that is no constraint. The result refers to it.
 Unique copied_index(const sql::Table& table, const sql::Index& index);
+/// The SQL of an expression that replaces a key of an index, with the order that CREATE INDEX would give it. `position`: from 0.
+std::string key_in_place_of(const Expression& key, const sql::Table& table, const sql::Index& index, size_t position);
 /// The keys and the WHERE of a CREATE INDEX.
 std::string behind_table(const sql::Index& index);
 

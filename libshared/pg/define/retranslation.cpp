@@ -6,6 +6,7 @@
 #include <functional>
 
 #include "pg/define/column_default.hpp"
+#include "pg/define/create_index.hpp"
 #include "pg/define/key_orders.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
@@ -211,11 +212,12 @@ class Retranslator {
       const size_t at = parts.offsets.at(place++);
       if (now) edits.replace(at, at + sql.size(), *now), append(words, shown_expression(sql, table_));
     };
-    const auto key = [](const Expression& value, const sql::Table& table) { return print(stored_key(value, table).value); };
     const auto where = [](const Expression& value, const sql::Table& table) { return stored_immutable(value, table); };
-    for (size_t i = 0; i < std::min(parts.columns.size(), one.columns.size()); ++i)
+    for (size_t i = 0; i < std::min(parts.columns.size(), one.columns.size()); ++i) {
+      const auto key = [&](const Expression& value, const sql::Table& table) { return key_in_place_of(value, table, one, i); };
       replace(parts.columns[i],
               one.columns[i].expression.empty() || queries::has_equal_nulls(one) ? std::nullopt : again(parts.columns[i], key));
+    }
     if (!parts.where.empty()) replace(parts.where, again(parts.where, where));
     reorder(one, s, edits, words);
     if (!edits.empty())

@@ -6,6 +6,7 @@
 
 #include "pg/define/column_default.hpp"
 #include "pg/define/command.hpp"
+#include "pg/define/create_index.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition_table.hpp"
 #include "pg/define/stored_expression.hpp"
@@ -283,7 +284,7 @@ class Reprinter {
     if (one.kind == Part::check) return stored_condition(value, table);
     if (one.kind == Part::generated) return stored_immutable(value, table, table.find_column(one.name));
     if (place.number >= place.index->columns.size()) return stored_immutable(value, table);
-    return queries::print(stored_key(value, table).value);
+    return key_in_place_of(value, table, *place.index, place.number);
   }
 
   void translate_own_default(const Dependent& one) {
