@@ -23,6 +23,7 @@
 #include "sql/parse/head.hpp"
 #include "sql/parse/node_search.hpp"
 #include "sql/row/query.hpp"
+#include "sql/schema_text/expression_text.hpp"
 #include "sql/write/routines.hpp"
 
 namespace ddb::pg::define {
@@ -183,8 +184,9 @@ class StoredWriter {
       const auto meant = meaning_of(text, exact.type());
       return meant && (computes_the_same(*meant, exact) || is_same_sql(print(*meant), out.sql));
     };
+    const auto lists_labels = [&] { return sql::ExpressionUses::decode(sql::parse_statement(out.sql), 0).orders_labels; };
     const bool is_faithful = shown ? says_all(*shown) && (gives_sql(*shown) || gives_sql(plain))
-                                   : says_all(plain) && is_same_sql(plain, words) && gives_sql(plain);
+                                   : says_all(plain) && (is_same_sql(plain, words) || lists_labels()) && gives_sql(plain);
     if (!is_faithful && means(words, exact)) out.sql = with_source(tree, words).sql;
     return out;
   }
