@@ -15,6 +15,7 @@
 #include "sql/row/query.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/typed_table.hpp"
 
 namespace ddb::pg {
 
@@ -73,6 +74,13 @@ std::vector<Attribute> attributes_of(const sql::View& view, const sql::Schema& s
   return out;
 }
 
+/// A column that holds rows of a table is declared by that name alone. nullopt: it holds something else.
+std::optional<uint32_t> row_type_of(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {
+  const sql::Table* const other = sql::is_typed(table) ? schema.find_table(sql::unquote(column.type)) : nullptr;
+  const auto made = other != nullptr && other->id != table.id ? made_type(schema, other->name) : std::nullopt;
+  return made.transform([](const MadeType& one) { return one.type; });
+}
+
 std::vector<Attribute> attributes_of(const sql::Table& table, const sql::Schema& schema) {
   std::vector<Attribute> out;
   for (const sql::Column& column : table.columns)
@@ -85,6 +93,8 @@ std::vector<Attribute> attributes_of(const sql::Table& table, const sql::Schema&
                    .default_sql = has_default_of_domain(schema, table, column) ? "" : default_text(schema, table, column),
                    .generated = generation_text(schema, table, column),
                    .identity = sql::identity_of(column)});
+  for (size_t i = 0; i < out.size(); ++i)
+    if (const auto rows = row_type_of(schema, table, table.columns[i])) out[i].type = {*rows, -1};
   if (!schema.types.empty())
     for (Attribute& one : out) one.type.domain = descriptor_of(table).column(one.name).domain;
   if (has_no_columns(out)) out.clear();

@@ -5,6 +5,7 @@
 
 #include "pg/catalog/operator_classes.hpp"
 #include "pg/define/column_default.hpp"
+#include "pg/define/key_orders.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
@@ -40,15 +41,6 @@ bool is_call_or_parenthesized(std::string_view expression) {
   return s.symbol(open, "(") && sql::skip_parentheses(s, open, s.tokens.size()) == s.tokens.size();
 }
 
-/// A key's expression without the COLLATE that gives it the order of its type, which PostgreSQL implies.
-std::string_view without_type_order(const sql::KeyColumn& key) {
-  const sql::ParsedStatement s = sql::parse_statement(key.expression);
-  const size_t size = s.tokens.size();
-  const bool has_order = key.collation == sql::Collation::of_type || key.collation == sql::Collation::decimal;
-  return std::string_view{key.expression}.substr(
-      0, has_order && size > 2 && s.is(size - 2, "COLLATE") ? s.tokens[size - 2].offset : std::string::npos);
-}
-
 /// The nondeterministic collation of a key, unless it follows from a column or from the key's source; empty: there is none.
 std::string unimplied_collation(const sql::Table& table, const sql::KeyColumn& key) {
   if (!is_nondeterministic(key.type_order) || kept_words(key.expression, table)) return {};
@@ -61,7 +53,8 @@ std::string unimplied_collation(const sql::Table& table, const sql::KeyColumn& k
 
 std::string column_text(const IndexView& index, const sql::KeyColumn& key, Parentheses parentheses = Parentheses::all) {
   const sql::Table& table = *index.table;
-  std::string out = key.expression.empty() ? "" : shown_expression(without_type_order(key), table, parentheses, index.schema);
+  std::string out =
+      key.expression.empty() ? "" : shown_expression(define::without_type_order(key), table, parentheses, index.schema);
   if (out.empty()) {
     const sql::Column* column = table.column(key.column);
     out = column == nullptr ? "rowid" : shown_identifier(column->name);

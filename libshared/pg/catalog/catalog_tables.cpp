@@ -7,6 +7,7 @@
 #include "pg/catalog/expiry_dependents.hpp"
 #include "pg/catalog/operator_classes.hpp"
 #include "pg/catalog/values.hpp"
+#include "pg/define/key_orders.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
@@ -16,6 +17,7 @@
 #include "pg/type/composite.hpp"
 #include "pg/type/datetime.hpp"
 #include "pg/type/extensions.hpp"
+#include "pg/type/list_text.hpp"
 #include "sql/access/grants.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/schema_text/firing_triggers.hpp"
@@ -239,7 +241,7 @@ void pg_index(Rows& out, const Schema& schema) {
         options.push_back((part.descending ? 1 : 0) + (part.descending != nulls_otherwise ? 2 : 0));
         collations.push_back(collation_number_of(type_of_key(index, i), &schema));
         classes.push_back(class_of_key(index, i));
-        if (!part.expression.empty()) expressions += (expressions.empty() ? "" : ", ") + shown_expression(part.expression, table);
+        if (!part.expression.empty()) append(expressions, shown_expression(define::without_type_order(part), table));
       }
       out.add("indexrelid, indrelid, indnatts, indnkeyatts", {index.oid, oid_of(id), index.columns.size(), index.keys});
       out.set("indisunique, indnullsnotdistinct, indisprimary", {index.unique, index.equal_nulls, index.primary});
@@ -334,7 +336,9 @@ void add_references(Rows& out, const Schema& schema) {
     }
   };
   const auto has_domain = [](const sql::TableDescriptor::Column& column) { return !column.domain.empty(); };
-  const auto has_made_type = [](const sql::Column& column) { return !made_name(column.type).empty(); };
+  const auto has_made_type = [&](const sql::Column& column) {
+    return !made_name(column.type).empty() || schema.find_table(sql::unquote(column.type)) != nullptr;
+  };
   for (const auto& [id, table] : schema.tables)
     if (std::ranges::any_of(table.columns, has_made_type) || std::ranges::any_of(descriptor_of(table).columns, has_domain) ||
         !callees_in(table.sql).empty())

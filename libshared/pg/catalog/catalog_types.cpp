@@ -172,7 +172,10 @@ void add_type_dependencies(Rows& out, const Schema& schema) {
         out.add({of_class, oid_of(id), i + 1, of_type, oid_of(schema.find_type(field.domain)->id), 0, "n"});
       const uint32_t held = field.oid;
       const uint32_t one = type_of(held).element == oid::unknown ? held : type_of(held).element;
-      if (made_type(schema, one)) out.add({of_class, oid_of(id), i + 1, of_type, one, 0, "n"});
+      const auto made = made_type(schema, one);
+      if (made) out.add({of_class, oid_of(id), i + 1, of_type, one, 0, "n"});
+      if (const sql::Table* const table = made ? schema.find_table(made->name) : nullptr)  // which a dump has to create first
+        out.add({of_class, oid_of(id), i + 1, of_class, oid_of(table->id), 0, "n"});
     }
   }
 }

@@ -68,6 +68,10 @@ std::string type_declaration(const Text& text, const Node& type) {
   type["typmods"].skip();
   if (std::string made = own ? "" : made_declaration(text.schema(), text.named(names), array); !made.empty())
     return keeping_zeros(std::move(made));
+  // The row type of a table is declared by the table's stored name.
+  if (const auto rows = own || checked_type(name) != oid::unknown ? std::nullopt : made_type(text.schema(), text.named(names));
+      rows && !sql::same_name(rows->name, name) && !rows->name.starts_with(temporary_prefix))
+    return array ? std::string{type_of(oid::text_array).name} : sql::quote_name(rows->name);
   if (names.size() > 1 && !own && names.at(0).text() != "public" && checked_type(name) == oid::unknown)
     stop("42704", fmt::format("type \"{}.{}\" does not exist", names.at(0).text(), name), type.offset());
   if (needs_text_affinity(text, type) && !array)

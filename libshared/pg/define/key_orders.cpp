@@ -6,6 +6,7 @@
 #include "pg/query/rewrite/forms.hpp"
 #include "pg/type/list_text.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/parse/statement.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 
@@ -51,6 +52,14 @@ std::string ordered_key(const sql::Schema& schema, const sql::Table& table, cons
     append(list, queries::sql_name(name) + sql::collate_clause(order));
   }
   return has_order ? list : "";
+}
+
+std::string_view without_type_order(const sql::KeyColumn& key) {
+  const sql::ParsedStatement s = sql::parse_statement(key.expression);
+  const size_t size = s.tokens.size();
+  const bool has_order = key.collation == sql::Collation::of_type || key.collation == sql::Collation::decimal;
+  return std::string_view{key.expression}.substr(
+      0, has_order && size > 2 && s.is(size - 2, "COLLATE") ? s.tokens[size - 3].end() : std::string::npos);
 }
 
 bool has_outdated_key(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {

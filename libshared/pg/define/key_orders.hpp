@@ -21,5 +21,7 @@ std::string key_order(const sql::Schema& schema, Kind kind, const sql::IndexWord
 std::string ordered_key(const sql::Schema& schema, const sql::Table& table, const std::vector<std::string>& columns);
 /// True if a key within the table's CREATE TABLE has the column in another order than key_order(). Only a rebuild changes that.
 bool has_outdated_key(const sql::Schema& schema, const sql::Table& table, const sql::Column& column);
+/// A key's expression without the COLLATE that gives it the order of its type, which PostgreSQL implies.
+std::string_view without_type_order(const sql::KeyColumn& key);
 
 }  // namespace ddb::pg::define
