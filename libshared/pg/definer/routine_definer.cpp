@@ -268,7 +268,9 @@ std::string RoutineDefiner::define_routine(const DropFunctionCommand& command, b
     const auto is_it = [&](const sql::SchemaObject& one) { return sql::without_arguments(one.name) == name; };
     if (name.starts_with(temporary_prefix) && std::erase_if(schemas().edit_temporary_routines(), is_it) > 0) continue;
     const std::vector<std::string> found = named.views_in(*schema);
-    if (found.size() > 1) stop("42725", "function name \"" + name + "\" is not unique", "say the types of its arguments");
+    // Release 0.5.0 could store f(basket) beside f(public.basket). Each DROP takes one of them.
+    if (found.size() > 1 && !types)
+      stop("42725", "function name \"" + name + "\" is not unique", "say the types of its arguments");
     if (found.empty()) {
       skip(command.if_exists, "42883", "function " + name + "(" + types.value_or("") + ") does not exist");
       continue;

@@ -157,6 +157,17 @@ SqlResult<void> add_transition(const Node& transition, TriggerCommand& trigger) 
   return {};
 }
 
+bool is_users_type(std::string_view written) {
+  return type_of_cast(sql::unquote(written.substr(0, written.find('[')))) == oid::unknown;
+}
+
+/// A stored name has no schema if that is public. A type that is called as a built-in one needs it all the same.
+std::string without_public(const std::string& type) {
+  for (const std::string_view prefix : {"public.", "\"public\"."})
+    if (type.starts_with(prefix) && is_users_type(type.substr(prefix.size()))) return type.substr(prefix.size());
+  return type;
+}
+
 bool calls_users_function(const Node& node) {
   return (node.is("FuncCall") && queries::signatures_of(node["funcname"].back().text()).empty()) ||
          std::ranges::any_of(node, calls_users_function);
@@ -271,7 +282,10 @@ std::string Routine::signature() const {
   for (const Column& argument : arguments) {
     std::string type = argument.type.substr(0, argument.type.find('['));
     if (const size_t open = type.find('('); open != std::string::npos) type.erase(open, type.find(')') + 1 - open);
-    types.push_back({{}, shown_columns({{{}, type}}) + (argument.type.ends_with(']') ? "[]" : "")});
+    type = shown_columns({{{}, type}});
+    if (std::ranges::count(type, '"') == 2 && type.starts_with('"') && type.ends_with('"') && is_users_type(type))
+      type = sql::unquote(type);
+    types.push_back({{}, type + (argument.type.ends_with(']') ? "[]" : "")});
   }
   return shown_columns(types);
 }
@@ -371,7 +385,7 @@ std::string shown_columns(const std::vector<Routine::Column>& columns) {
     const size_t begin = type.starts_with("pg_catalog.") ? type.find('.') + 1 : 0;
     const uint32_t known = type_of_cast(type.substr(begin, type.find('[') - begin));
     out += (out.empty() ? "" : ", ") + (name.empty() ? "" : shown_identifier(name) + " ") +
-           (known == oid::unknown ? type : std::string{type_of(known).words} + (type.contains('[') ? "[]" : ""));
+           (known == oid::unknown ? without_public(type) : std::string{type_of(known).words} + (type.contains('[') ? "[]" : ""));
   }
   return out;
 }
