@@ -17,13 +17,16 @@
 #include "pg/type/namespaces.hpp"
 #include "pg/type/type_order.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/sqlite_error.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/parse/written_names.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/time_slice.hpp"
 #include "sql/schema_text/identities.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/sqlite_features.hpp"
 #include "sql/write/typed_values.hpp"
 
 namespace ddb::pg::routines {
@@ -36,6 +39,17 @@ std::unexpected<SqlError> needs_client(const std::string& what) {
       {Code::usage, "a stored function or trigger needs a session of PostgreSQL's clients (" + what + ")", "connect by --pg", {}},
       "0A000",
       std::nullopt});
+}
+
+/// In a session of another protocol regexp() is SQLite's, which reads other patterns.
+std::string with_postgres_regexp(const std::string& sql) {
+  const sql::ParsedStatement s = sql::parse_statement(sql);
+  sql::Edits edits{sql};
+  for (const sql::SyntaxNode& node : s.tree().nodes())
+    if (node.is(sql::NodeKind::call) && s.is(node.token, "regexp"))
+      edits.replace(s.tokens[node.token].offset, s.tokens[node.token].end(),
+                    sql::quote_name(std::string{sql::postgres_function_prefix} + "regexp"));
+  return edits.apply();
 }
 
 /// Has the default settings, and runs only queries and changes.
@@ -104,7 +118,7 @@ class SessionHost final : public PlainHost, public sql::Routines {
     if (!statement.table_functions.empty()) prepare_for(statement.table_functions);
     if (auto may = statement.locks() ? statement.may_lock(session_) : SqlResult<void>{}; !may)
       return std::unexpected(may.error());
-    auto done = session_.execute(statement.sql(), parameters, rows,
+    auto done = session_.execute(qualified(statement.sql()), parameters, rows,
                                  {.locks = statement.written.lock_mode,
                                   .effects = {.locks_rows = statement.written.effects.locks_rows},
                                   .view_paths = statement.written.view_paths});
@@ -123,6 +137,13 @@ class SessionHost final : public PlainHost, public sql::Routines {
     bool is_first = true;  // unless the path lists it
     for (const std::string& space : sql::listed_names(settings())) is_first &= !sql::same_name(space, "pg_temp");
     return is_first && names_only_unqualified(statement, name, *schema()) && place_of(*schema(), name).name == name;
+  }
+  /// with_postgres_regexp(), which parses. A routine runs the same statements again and again.
+  std::string qualified(const std::string& sql) {
+    constexpr size_t qualified_max = 256;
+    if (const auto known = qualified_.find(sql); known != qualified_.end()) return known->second;
+    if (qualified_.size() == qualified_max) qualified_.clear();
+    return qualified_[sql] = with_postgres_regexp(sql);
   }
   SqlResult<void> execute(const std::string& sql) {
     const auto done = session_.execute(sql);
@@ -147,6 +168,7 @@ class SessionHost final : public PlainHost, public sql::Routines {
 
   sql::Session& session_;
   sqlite3* db_ = nullptr;
+  std::map<std::string, std::string> qualified_;  // by Statement::sql()
   std::optional<TableFunctions> table_functions_;
   std::unique_ptr<Environment> environment_;
   Interpreter interpreter_{*this};
