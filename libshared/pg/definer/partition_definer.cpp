@@ -10,6 +10,7 @@
 #include "pg/define/names.hpp"
 #include "pg/define/partition_table.hpp"
 #include "pg/define/sequence.hpp"
+#include "pg/define/stored_expression.hpp"
 #include "pg/definer/attached_table.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/namespaces.hpp"
@@ -43,7 +44,14 @@ void PartitionDefiner::step(const std::string&, const PartitionBy& partitioning)
   const auto schema = with_temporaries();
   const Partition table = Partition::find(*schema, partitioning.table).value_or(as_root(partitioning.table));
   OwnConstraints own = store_.constraints(table.root);
-  const auto key = PartitionKey::translated(*schema, *schema->find_table(table.name), partitioning.strategy, partitioning.parts);
+  const sql::Table& rows = *schema->find_table(table.name);
+  const Reading reading{.text = "", .schema = *schema, .zone = state().settings.zone()};
+  std::vector<std::string> parts;
+  for (const std::string& words : partitioning.parts) {
+    const define::Parsed query{"SELECT " + words, define::Text{reading}};
+    parts.push_back(settled_words(sole_expression(query), rows, nullptr));
+  }
+  const auto key = PartitionKey::translated(*schema, rows, partitioning.strategy, parts);
   own.set_key(table.condition, key, key.encode("0"));
   store_.put(table.root, std::move(own));
 }

@@ -242,8 +242,9 @@ class Binder {
     const auto fixed = fixed_moment_text(literal.text, literal.type, context_.zone);
     if (!fixed) return;
     const auto stored = take_value(literal.text, literal.type, Format::text, context_.zone);
-    if (!earlier_.empty() && !earlier_.contains(std::get<std::string>(*stored)))
-      queries::stop("22007", fmt::format("'{}' was read with another TimeZone or DateStyle", literal.text));
+    const bool differs = !earlier_.empty() && !earlier_.contains(std::get<std::string>(*stored));
+    if (differs && !is_moment(literal.type)) return;  // the earlier SQL may have an array or a range in parts
+    if (differs) queries::stop("22007", fmt::format("'{}' was read with another TimeZone or DateStyle", literal.text));
     replace_token(offset, sql::quote_text(*fixed));
   }
 

@@ -12,9 +12,30 @@
 
 namespace ddb::pg {
 
+namespace {
+
+/// The type of the items of an array, of the ends of ranges, or of both; any other type itself.
+uint32_t innermost_type(uint32_t type) {
+  if (type_of(type).element != oid::unknown) type = type_of(type).element;
+  if (is_multirange(type)) type = range_of_multirange(type);
+  return is_range(type) ? element_of_range(type) : type;
+}
+
+/// True if each moment in a literal begins with its year, so that DateStyle does not matter.
+bool has_years_first(std::string_view literal) {
+  constexpr std::string_view punctuation = "{}[](),\"\\ ";
+  for (size_t at = literal.find_first_not_of(punctuation); at != literal.npos;
+       at = literal.find_first_not_of(punctuation, literal.find(',', at)))
+    if (literal.substr(at).find_first_not_of("0123456789") != 4) return false;
+  return true;
+}
+
+}  // namespace
+
 std::optional<std::string> fixed_moment_text(const std::string& literal, uint32_t type, const Zone& zone) {
-  const bool begins_with_year = literal.find_first_not_of("0123456789") == 4;
-  if (!is_moment(type) || is_named_moment(literal) || (begins_with_year && type != oid::timestamptz)) return std::nullopt;
+  const uint32_t inner = innermost_type(type);
+  if (!is_moment(inner) || is_named_moment(literal) || (inner != oid::timestamptz && has_years_first(literal)))
+    return std::nullopt;
   const auto moment = take_value(literal, type, Format::text, zone);
   if (!moment || !std::holds_alternative<std::string>(*moment)) return std::nullopt;
   std::string fixed = text_of_value(type, codec::to_view(*moment), Zone{});
