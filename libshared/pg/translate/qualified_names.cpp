@@ -74,6 +74,15 @@ bool find_mentions(std::string_view text, const sql::Schema& schema, const std::
   return tree.has_value();
 }
 
+/// Where the alias belongs of a relation whose name has the tokens from `first` to `last`. nullopt: it follows TABLE, and takes none.
+std::optional<size_t> place_of_alias(const Tokens& tokens, size_t first, size_t last) {
+  const bool is_enclosed = first > 1 && tokens.is(first - 1, "(") && tokens.is(first - 2, "ONLY");
+  if (is_enclosed) --first;
+  if (first > 0 && tokens.is(first - 1, "ONLY")) --first;
+  if (first > 0 && tokens.is(first - 1, "TABLE")) return std::nullopt;
+  return tokens[is_enclosed || tokens.is(last + 1, "*") ? last + 1 : last].end();
+}
+
 /// A type of the user's gets its own spelling, and its schema unless `path` finds it.
 void show_type(const Mention& one, size_t begin, std::string_view text, const sql::Schema& schema,
                const std::vector<std::string>& path, sql::Edits& edits) {
@@ -117,9 +126,11 @@ std::optional<sql::Edits> qualified_names(std::string_view statement, const sql:
       if (stored == one.name || (space == "public" && !sql::is_twin(stored)) || space == temporary_schema) return;
       if (one.kind == Mention::Of::type && schema.find_object(stored) == nullptr && schema.find_table(stored) == nullptr) return;
       const bool needs_alias = one.kind == Mention::Of::relation && !one.node["alias"];
-      edits.replace(offset, tokens[last].end(),
-                    (spelling == Spelling::stored ? sql::quote_name(stored) : shown_place(place_of(schema, stored), true)) +
-                        (needs_alias ? " AS " + sql::quote_name(one.name) : ""));
+      const std::optional<size_t> alias = needs_alias ? place_of_alias(tokens, first, last) : std::nullopt;
+      const size_t end = tokens[last].end();
+      std::string name = spelling == Spelling::stored ? sql::quote_name(stored) : shown_place(place_of(schema, stored), true);
+      if (alias) name.append(statement.substr(end, *alias - end)).append(" AS " + sql::quote_name(one.name));
+      edits.replace(offset, alias.value_or(end), std::move(name));
     }
   });
   return edits.empty() ? std::nullopt : std::optional{std::move(edits)};
