@@ -112,14 +112,19 @@ SqlResult<Outcome> PragmaRunner::transaction_isolation(const ParsedStatement& s)
   return refuse("no such isolation level: " + pragma.value + ": it is serializable, snapshot or read_committed", Code::usage);
 }
 
-/// Only the strict ones: any other continues above the rows that are loaded, as in SQLite.
+/// The strict ones, and those whose next number was set. Any other continues above the rows that are loaded, as in SQLite.
 SqlResult<Outcome> PragmaRunner::list_key_sequences(const ParsedStatement& s) {
   const auto schema = txn_.present_schema();
   const auto hidden = privileges_.hidden();
   Outcome outcome{result_of(s), {{"name", "TEXT"}, {"seq", "INTEGER"}}};
   for (const auto& [id, table] : schema->tables) {
-    if (!has_key_sequence(table) || !key_sequence_of(table).is_strict) continue;
-    if (hidden && hidden->contains(to_lower(table.name))) continue;
+    if (!has_key_sequence(table) || (hidden && hidden->contains(to_lower(table.name)))) continue;
+    if (!key_sequence_of(table).is_strict) {
+      const auto next = catalog_.row_ids().uncalled(id);
+      if (!next) return std::unexpected(to_sql_error(next.error()));
+      if (*next) outcome.rows.push_back({table.name, static_cast<int64_t>(**next - 1)});
+      continue;
+    }
     const auto last = catalog_.row_ids().last(id);
     if (!last) return std::unexpected(to_sql_error(last.error()));
     outcome.rows.push_back({table.name, last->value_or(0)});
@@ -143,7 +148,8 @@ SqlResult<Outcome> PragmaRunner::set_key_sequence(const ParsedStatement& s) {
   if (const auto known = privileges_.rights(); !known) return std::unexpected(to_sql_error(known.error()));
   if (!privileges_.may(Right::update, table->id))
     return std::unexpected(to_sql_error({SqlState::insufficient_privilege, "permission denied for table " + table->name}));
-  return changed_setting(s, with_sqlstate(catalog_.row_ids().restart(table->id, static_cast<uint64_t>(last) + 1)));
+  const bool is_called = key_sequence_of(*table).is_strict;  // any other is listed only while it is not
+  return changed_setting(s, with_sqlstate(catalog_.row_ids().restart(table->id, static_cast<uint64_t>(last) + 1, is_called)));
 }
 
 SqlResult<Outcome> PragmaRunner::table_groups(const ParsedStatement& s) {
