@@ -186,4 +186,87 @@ test_expect_success 'dumps of PostgreSQL 17 and 18 load, and their virtual colum
 
 test_expect_success 'the cluster ends' 'kill "$pg_pid" && { wait "$pg_pid" || :; } && cluster_down'
 
+cat >keys.sql <<\EOF
+CREATE TYPE grade AS ENUM ('a', 'b', 'c');
+CREATE TABLE ranked (g grade, p numeric, q numeric, j jsonb, s text, n int, m int, CHECK (g < 'c' OR n IS DISTINCT FROM m));
+CREATE UNIQUE INDEX by_number ON ranked ((CASE WHEN g >= 'b' THEN p ELSE q END));
+CREATE UNIQUE INDEX by_json ON ranked ((CASE WHEN g >= 'b' THEN j -> 'k' END));
+CREATE UNIQUE INDEX by_name ON ranked ((CASE WHEN g >= 'b' THEN btrim(s, chr(32)) END) COLLATE nocase);
+CREATE UNIQUE INDEX by_count ON ranked (coalesce(n, m));
+CREATE TABLE lone (g grade, p numeric);
+CREATE UNIQUE INDEX by_null ON lone ((CASE WHEN g >= 'b' THEN p + 1 END)) NULLS NOT DISTINCT;
+ALTER TYPE grade RENAME VALUE 'b' TO 'good';
+INSERT INTO ranked VALUES ('good', 1.0, NULL, '{"k": 1.0}', 'x', 1);
+INSERT INTO lone VALUES ('a', 1);
+EOF
+# violates INDEX STATEMENT
+violates() {
+	! answer "$2" 2>err && grep "unique constraint \"$1\"" err
+}
+
+test_expect_success 'a list of labels alone gives a condition no source' '
+	pg_up keys --data keys && PGUSER=tester && sql --file=keys.sql &&
+	answer "SELECT sql FROM sqlite_master WHERE name = \$\$ranked\$\$" >text && grep "in order" text && ! grep "pg: " text
+'
+
+test_expect_success 'keys keep their orders when a label is renamed, and get those of a new type' '
+	violates by_number "INSERT INTO ranked (g, p, n) VALUES (\$\$c\$\$, 1.00, 2)" &&
+	violates by_json "INSERT INTO ranked (g, j, n) VALUES (\$\$c\$\$, \$\${\"k\": 1.00}\$\$, 2)" &&
+	violates by_name "INSERT INTO ranked (g, s, n) VALUES (\$\$c\$\$, \$\$X\$\$, 2)" &&
+	violates by_null "INSERT INTO lone (p) VALUES (2)" &&
+	answer "ALTER TABLE ranked ALTER n TYPE numeric" && violates by_count "INSERT INTO ranked (n) VALUES (1.0)" &&
+	answer "SELECT indexprs FROM pg_index" >shown && grep "THEN p ELSE q END)$" shown && ! grep "decimal\|pg_json" shown
+'
+
+cat >named.sql <<\EOF
+CREATE SCHEMA far;
+CREATE TABLE far.ban (id int);
+CREATE TABLE zone (id int);
+CREATE TABLE area (near zone, away far.ban);
+INSERT INTO area VALUES (ROW(1), ROW(2));
+CREATE FUNCTION twice(z zone) RETURNS zone LANGUAGE sql AS 'SELECT z';
+INSERT INTO far.ban VALUES (1);
+SET search_path = far, public;
+CREATE POLICY listed ON zone USING (id IN (TABLE ban) AND id IN (SELECT ban.id FROM ONLY (ban)) AND id IN (SELECT ban.id FROM ban *));
+RESET search_path;
+SET TimeZone = 'Asia/Tokyo';
+SET DateStyle = 'ISO, DMY';
+CREATE TABLE visit (at timestamptz, day date, CONSTRAINT a CHECK (at <@ '[2031-01-31,)'::tstzrange),
+	CONSTRAINT b CHECK (at <@ '{[2031-01-31,)}'::tstzmultirange), CONSTRAINT c CHECK (ARRAY[at] <> '{2032-01-31}'),
+	CONSTRAINT d CHECK (day <@ '[2031-01-01,01-02-2031)'::daterange)) PARTITION BY LIST ((at >= '2031-02-28'));
+CREATE TABLE late PARTITION OF visit FOR VALUES IN (true);
+CREATE TABLE early PARTITION OF visit FOR VALUES IN (false);
+EOF
+
+test_expect_success 'row types, functions of them, and policies on tables of other schemas come back' '
+	pg_up named --data named && sql --file=named.sql && pg_dump >named.dump &&
+	grep "near public.zone" named.dump && grep "away far.ban" named.dump &&
+	pg_up loaded --data loaded && sql --file=named.dump && test "$(answer "TABLE area")" = "(1)|(2)" &&
+	test "$(answer "SELECT to_regprocedure(\$\$twice(zone)\$\$)")" = "twice(zone)" &&
+	answer "CREATE OR REPLACE FUNCTION twice(z zone) RETURNS zone LANGUAGE sql AS \$\$SELECT \$1\$\$" &&
+	answer "DROP FUNCTION twice(\"public\".\"zone\")" && test -z "$(answer "SELECT to_regproc(\$\$twice\$\$)")"
+'
+
+test_expect_success 'ranges, arrays and partition keys keep the moments that their session read' '
+	answer "INSERT INTO visit VALUES (\$\$2031-01-30 15:00Z\$\$, \$\$2031-01-31\$\$), (\$\$2031-02-27 15:00Z\$\$, NULL)" &&
+	test "$(answer "SELECT count(*) FROM late")" -eq 1 &&
+	! answer "INSERT INTO visit VALUES (\$\$2032-01-30 15:00Z\$\$)" 2>err && grep "check constraint \"c\"" err
+'
+
+cat >coded.sql <<\EOF
+CREATE DOMAIN code AS text CHECK (VALUE ~* '^[a-z]+$');
+CREATE TABLE coded (codes code[]);
+INSERT INTO coded VALUES ('{Ab}');
+CREATE TABLE tick (id serial PRIMARY KEY);
+SELECT setval('tick_id_seq', 7, false);
+EOF
+
+test_expect_success 'ddb-dump brings back domains with patterns, and the next number of an empty table' '
+	pg_up coded --data coded && sql --file=coded.sql && kill "$pg_pid" && { wait "$pg_pid" || :; } &&
+	ddb-dump --data coded | ddb-route --data copied &&
+	! ddb-route --data copied -c "INSERT INTO coded VALUES ('\''{a1}'\'')" 2>err && grep code_check err &&
+	pg_up copied --data copied && test "$(answer "TABLE coded")" = "{Ab}" &&
+	test "$(answer "SELECT last_value, is_called FROM tick_id_seq")" = "7|f"
+'
+
 test_done
