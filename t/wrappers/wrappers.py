@@ -9,7 +9,7 @@ import shutil
 import statements as sql
 from clients import Answer, PgClient, encoded
 from corpus import POSTGRESQL, SQLITE, TESTS
-from lockstep import Fault
+from lockstep import Fault, agree
 from servers import tool
 from thresholds import thresholds
 
@@ -337,6 +337,17 @@ class Filled(Wrapper):
             f"INSERT INTO {table} ({', '.join(columns)}) VALUES {added}", *[f"ANALYZE {table}"] * (run.random.random() < 0.5)
         ):
             self.table, self.undo, self.left = name, [f"DELETE FROM {table} WHERE {columns[0]} >= 1000"], self.TURN
+            self.compare_totals(run, table, columns)
+
+    @staticmethod
+    def compare_totals(run, table, columns):
+        """Nodes compute only plain totals, which scripts seldom ask for."""
+        for column in columns:
+            for where in ("", f" WHERE {columns[0]} <> 1001"):
+                query = f"SELECT {run.random.choice(['count', 'min', 'max', 'sum', 'sum'])}({column}) FROM {table}{where}"
+                peers, ours = run.peer.send(query), run.ours.send(query)
+                if not peers.state and not agree(query, ours, peers) and not run.depends_on_order(query, ours, peers):
+                    raise Fault(f"{query}: ddb {ours}, peer {peers}")
 
     def omits(self, run, text):
         """A join of the large table with itself would take too long, and a change might meet a row twice."""
