@@ -13,6 +13,7 @@ from corpus import POSTGRESQL
 from servers import ADMIN, PASSWORD
 
 REFUSED = "0A000"
+FAILING = "an error, which ends a transaction block as a refusal does"
 PEER_FILE = Path("peer.db")
 
 
@@ -244,7 +245,7 @@ class Lockstep:
         if not ours:
             sent, acting, ours = text, [], [self.with_refusal(self.ours.send(text))]
         if ours[0].state == REFUSED:
-            peers = self.peer.send("an error, which ends a transaction block as the refusal has")
+            peers = self.peer.send(FAILING)
         elif not acting:
             peers = self.peer.send(text)
         is_wrapped = all(wrapper in acting or wrapper.affects(self, text) for wrapper in self.wrappers)

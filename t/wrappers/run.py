@@ -15,7 +15,7 @@ import sys
 import corpus
 import statements as sql
 from clients import LOST
-from lockstep import REFUSED, Fault, Lockstep, agree
+from lockstep import FAILING, REFUSED, Fault, Lockstep, agree
 from servers import Cluster, Ports, Server
 from wrappers import WRAPPERS, OnEachTable, Setting
 
@@ -82,7 +82,7 @@ class Examination:
             try:
                 run.begin()
                 for number, (text, alone) in enumerate(plain):
-                    outcome = run.step(text, alone.peers, number / len(plain))
+                    outcome = run.step(FAILING if alone.ours.state == REFUSED else text, alone.peers, number / len(plain))
                     found = verdict(text, alone, outcome, any(wrapper.changes_rows for wrapper in wrappers))
                     found = "listed" if found == "fault" and self.is_listed(script, needed, text) else found
                     counts[found] += 1

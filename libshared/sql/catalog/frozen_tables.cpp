@@ -8,6 +8,7 @@
 #include "sql/row/index_entries.hpp"
 #include "sql/row/spans.hpp"
 #include "sql/schema/changed_types.hpp"
+#include "sql/schema_text/partition_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
@@ -38,8 +39,10 @@ void add_constrained(const Table& was, const Table& is, const Schema& before, st
     const bool may_get_null = earlier != nullptr ? !earlier->not_null : now.missing.empty();
     if (now.not_null && may_get_null) tables.insert(was.id);
   }
-  for (const auto& check : descriptor_of(is).checks)
+  for (const auto& check : descriptor_of(is).checks) {
+    if (PartitionColumns::strategy_of(check.name)) continue;  // the rows of open transactions follow their partition
     if (is_new_among(descriptor_of(was).checks, check) && std::ranges::any_of(check.names, is_old)) tables.insert(was.id);
+  }
   for (const auto& key : descriptor_of(is).foreign_keys) {
     if (!is_new_among(descriptor_of(was).foreign_keys, key) || !std::ranges::all_of(key.columns, is_old)) continue;
     tables.insert(was.id);
