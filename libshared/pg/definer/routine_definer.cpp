@@ -47,6 +47,8 @@ std::vector<std::string> drops_of(const sql::Schema& schema, std::string_view na
 
 /// nullptr: none has its name and the types of its arguments, however these are spelled.
 const sql::SchemaObject* stored_as(const Routine& routine, const sql::Schema& schema) {
+  // Release 0.5.0 could store one function in two spellings.
+  if (const sql::SchemaObject* const exact = schema.find_routine(routine.stored_name())) return exact;
   for (const auto& [id, view] : schema.routines) {
     const auto other = sql::same_name(sql::without_arguments(view.name), routine.name) ? Routine::of(view) : std::nullopt;
     if (other && other->signature() == routine.signature()) return &view;

@@ -27,7 +27,16 @@ bool may_have_volatile_subquery(const BugSite& at) {
 
 /// SQLite may make a subquery, a view or a part of WITH the inner loop, and compute it anew for each outer row.
 bool is_volatile_join(const BugSite& at) {
-  return at.node.children.size() > 1 && effects_of(at.s, at.schema).volatility != Volatility::stable;
+  const auto varies = [&](TokenSpan span) { return effects_of(at.s, span).volatility != Volatility::stable; };
+  const auto is_volatile_source = [&](const SyntaxNode& one) {
+    if (one.is(NodeKind::subquery)) return one.parent->is(NodeKind::source) && varies(one.span);
+    if (!one.is(NodeKind::table)) return false;
+    if (one.common_table != nullptr) return varies(one.common_table->span);
+    const std::string name = at.s.name(one.token);
+    const bool may_be_view = at.schema.find_view(name) != nullptr || at.is_temporary(name);
+    return may_be_view && effects_of(at.s, at.schema).volatility != Volatility::stable;
+  };
+  return at.node.children.size() > 1 && at.has(at.node, is_volatile_source);
 }
 
 /// The operands of AND or OR that have no subquery, and so would be computed before an earlier one that has.

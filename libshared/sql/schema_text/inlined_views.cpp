@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <vector>
 
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -49,9 +50,19 @@ bool may_hide_source(const ParsedStatement& s, const ParsedStatement& query) {
   });
 }
 
-}  // namespace
+/// SQLite does not resolve an unused part of a WITH, so there a view may read itself, or any number of others.
+struct Expansion {
+  static constexpr size_t depth_max = 50;
 
-std::string with_inlined_views(const ParsedStatement& s, std::span<const std::string> temporary) {
+  std::vector<std::string> open = {};  // the views around the present one
+  size_t views_left = 1000;
+
+  bool may_enter(const std::string& view) const {
+    return views_left > 0 && open.size() < depth_max && std::ranges::count(open, view) == 0;
+  }
+};
+
+std::string inlined(const ParsedStatement& s, std::span<const std::string> temporary, Expansion& expansion) {
   const TokenSpan returning = explained_head(s).dml.returning;
   Edits edits{s.text};
   for (const SyntaxNode& node : s.tree().nodes()) {
@@ -60,8 +71,10 @@ std::string with_inlined_views(const ParsedStatement& s, std::span<const std::st
     // In RETURNING the name of the changed table means the changed row, at any depth.
     if (is_locked_source(s, node.token) || (!returning.empty() && node.token >= returning.first)) continue;
     const auto view = find_view(temporary, s.name(node.token));
-    if (!view) continue;
-    const std::string plain = without_marks(view->sql), query = with_inlined_views(parse_statement(plain), temporary);
+    if (!view || !expansion.may_enter(view->name)) continue;
+    expansion.open.push_back(view->name), --expansion.views_left;
+    const std::string plain = without_marks(view->sql), query = inlined(parse_statement(plain), temporary, expansion);
+    expansion.open.pop_back();
     if (locks_rows(parse_statement(view->sql)) || may_hide_source(s, parse_statement(query))) continue;
     std::string columns;
     for (const std::string& column : view->columns) columns += (columns.empty() ? "(" : ", ") + quote_name(column);
@@ -71,6 +84,13 @@ std::string with_inlined_views(const ParsedStatement& s, std::span<const std::st
                               label_of(*node.parent) == node.token ? " AS " + name : ""));
   }
   return edits.apply();
+}
+
+}  // namespace
+
+std::string with_inlined_views(const ParsedStatement& s, std::span<const std::string> temporary) {
+  Expansion expansion;
+  return inlined(s, temporary, expansion);
 }
 
 }  // namespace ddb::sql
