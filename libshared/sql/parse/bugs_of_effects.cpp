@@ -33,7 +33,7 @@ bool is_volatile_join(const BugSite& at) {
     if (!one.is(NodeKind::table)) return false;
     if (one.common_table != nullptr) return varies(one.common_table->span);
     const std::string name = at.s.name(one.token);
-    const bool may_be_view = at.schema.find_view(name) != nullptr || at.is_temporary(name);
+    const bool may_be_view = at.schema.find_view(name) != nullptr || (at.is_temporary && at.is_temporary(name));
     return may_be_view && effects_of(at.s, at.schema).volatility != Volatility::stable;
   };
   return at.node.children.size() > 1 && at.has(at.node, is_volatile_source);
