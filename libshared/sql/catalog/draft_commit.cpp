@@ -50,10 +50,10 @@ std::vector<env::KeySpan> left_by(const Draft& draft, bool placed) {
   return dropped;
 }
 
-/// SC15: those that the transaction has scanned and replaces.
+/// SC15: those that the transaction has scanned and freezes.
 Result<ScannedTables> scanned_and_frozen(env::Kv& kv, Draft& draft) {
   ScannedTables tables{kv, draft.ticket().name()};
-  for (const uint64_t id : replaced_tables(draft.base(), *draft.schema())) {
+  for (const uint64_t id : frozen_tables(draft.base(), *draft.schema())) {
     const auto scanned = draft.scanned().find(id);
     if (scanned == draft.scanned().end() || !DDB_KEEPS("SC15")) continue;
     if (auto added = tables.add(draft.base().tables.at(id), scanned->second); !added) return std::unexpected(added.error());

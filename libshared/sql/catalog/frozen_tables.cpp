@@ -8,8 +8,6 @@
 #include "sql/row/index_entries.hpp"
 #include "sql/row/spans.hpp"
 #include "sql/schema/changed_types.hpp"
-#include "sql/schema_text/partition_text.hpp"
-#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -28,42 +26,12 @@ bool outlasts(const Table& was, const Schema& before, const Schema& after) {
          std::ranges::equal(before.triggers_of(was.name), after.triggers_of(was.name), same);
 }
 
-/// Adds the tables whose writers could violate a constraint that `is` has gained. They leave a new column as older rows have it.
-void add_constrained(const Table& was, const Table& is, const Schema& before, std::set<uint64_t>& tables) {
-  const auto is_old = [&](const std::string& column) { return was.find_column(column) != nullptr; };
-  const auto is_new_among = [](const auto& earlier, const TableDescriptor::Constraint& one) {
-    return one.valid && std::ranges::count(earlier, one.sql, &TableDescriptor::Constraint::sql) == 0;
-  };
-  for (const Column& now : is.columns) {
-    const Column* const earlier = was.column(now.id);
-    const bool may_get_null = earlier != nullptr ? !earlier->not_null : now.missing.empty();
-    if (now.not_null && may_get_null) tables.insert(was.id);
-  }
-  for (const auto& check : descriptor_of(is).checks) {
-    if (PartitionColumns::strategy_of(check.name)) continue;  // the rows of open transactions follow their partition
-    if (is_new_among(descriptor_of(was).checks, check) && std::ranges::any_of(check.names, is_old)) tables.insert(was.id);
-  }
-  for (const auto& key : descriptor_of(is).foreign_keys) {
-    if (!is_new_among(descriptor_of(was).foreign_keys, key) || !std::ranges::all_of(key.columns, is_old)) continue;
-    tables.insert(was.id);
-    if (const Table* const parent = before.find_table(key.parent)) tables.insert(parent->id);
-  }
-}
-
 }  // namespace
 
-std::set<uint64_t> replaced_tables(const Schema& before, const Schema& after) {
-  std::set<uint64_t> replaced = ChangedTypes{before, after}.tables_in(before);
-  for (const auto& [id, table] : before.tables)
-    if (!outlasts(table, before, after)) replaced.insert(id);
-  return replaced;
-}
-
 std::set<uint64_t> frozen_tables(const Schema& before, const Schema& after) {
-  std::set<uint64_t> frozen = replaced_tables(before, after);
-  for (const auto& [id, was] : before.tables)
-    if (const auto is = after.tables.find(id); is != after.tables.end() && is->second.sql != was.sql)
-      add_constrained(was, is->second, before, frozen);
+  std::set<uint64_t> frozen = ChangedTypes{before, after}.tables_in(before);
+  for (const auto& [id, table] : before.tables)
+    if (!outlasts(table, before, after)) frozen.insert(id);
   return frozen;
 }
 

@@ -9,8 +9,6 @@
 //       touched such a table, or gives its name to another. If it has scanned one, it commits only if no row of it has changed since, at
 //       every isolation level. Otherwise B copies t and drops it, A commits a row to t in between or under the version before, and that row
 //       is lost.
-//       A table that gains a CHECK, a NOT NULL or a foreign key is frozen too, and so is the key's parent. The commit validates the reads of the
-//       constraint's check, and later writers start again. Otherwise A commits a violating row after B, under the version before.
 // SC16. Once a table has been frozen, commits that touch it first share the lock on its definition (SC13), until a minute after an attempt
 //       that failed. So the next attempt keeps writers waiting while it copies. Otherwise a busy table could never be rebuilt.
 #pragma once
@@ -32,9 +30,7 @@ namespace ddb::sql {
 /// Released programs that know less (SC11) commit to frozen tables.
 constexpr uint32_t level_of_frozen_tables = 5;
 
-/// Ids of the tables of `before` in which a row that is written under it would be lost under `after`, or miss a trigger.
-std::set<uint64_t> replaced_tables(const Schema& before, const Schema& after);
-/// Ids of all tables that the change freezes: those, and the ones that a new constraint concerns.
+/// Ids of the tables of `before` that a change to `after` freezes.
 std::set<uint64_t> frozen_tables(const Schema& before, const Schema& after);
 /// Those of the transaction that `stored` announces; empty: there is none, or it is over. Errors of env::Meta, and bad_data.
 Result<std::set<uint64_t>> frozen_tables(env::Meta& meta, const StoredSchema& stored);

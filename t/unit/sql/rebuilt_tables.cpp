@@ -134,30 +134,6 @@ TEST_CASE("SC15: a row is in a copy that a trigger keeps up, whenever it is comm
         "(SELECT 1 FROM sqlite_schema WHERE name = 'copies'))) AS a WHERE a NOT NULL");
 }
 
-TEST_CASE("SC15: a new constraint and a change that violates it do not both commit") {
-  constexpr std::pair<const char*, const char*> rivals[]{{"ADD CHECK (a < 9)", "INSERT INTO t VALUES(2, 80)"},
-                                                         {"ALTER a SET NOT NULL", "UPDATE t SET a = NULL"},
-                                                         {"ADD FOREIGN KEY (a) REFERENCES p", "INSERT INTO t VALUES(2, 80)"},
-                                                         {"ADD FOREIGN KEY (a) REFERENCES p", "DELETE FROM p"}};
-  for (const auto& rival : rivals) {
-    CAPTURE(rival.first);
-    CAPTURE(rival.second);
-    bool more = true;
-    for (int request = 0; more; ++request) {
-      CAPTURE(request);
-      Workshop shop{request % 2 == 0};
-      REQUIRE(script(*shop.builder, "CREATE TABLE p(id INT PRIMARY KEY); INSERT INTO p VALUES(1);").empty());
-      REQUIRE(shop.there->tick());
-      REQUIRE(shop.builder->isolation(env::Isolation::read_committed));
-      REQUIRE(script(*shop.writer, std::string{"PRAGMA foreign_keys = ON; BEGIN; "} + rival.second + ";").empty());
-      bool written = false;
-      more = shop.interleave(std::string{"BEGIN;\nALTER TABLE t "} + rival.first + ";\nCOMMIT;\n", request,
-                             [&] { written = run(*shop.writer, "COMMIT").empty(); });
-      CHECK(written != shop.built);
-    }
-  }
-}
-
 TEST_CASE("SC15: an UPDATE or DELETE between the copy and the commit fails the rebuild") {
   for (const env::Isolation level : levels) {
     for (const auto& [change, rows] : {std::pair{"UPDATE t SET a = 5", "5\n"}, std::pair{"DELETE FROM t", ""}}) {
