@@ -22,6 +22,7 @@ from wrappers import WRAPPERS, OnEachTable, Setting
 VERDICTS = ["equal", "fault", "listed", "refused", "open", "unwrapped", "changed", "differs-alone"]
 READ_RELATIONS_MAX = 12
 REFUSED_SHARE_MAX = 0.1
+EQUAL_MIN = 10
 
 
 def listed_differences():
@@ -125,7 +126,8 @@ class Examination:
 
     @staticmethod
     def has_applied(counts, share):
-        return counts["equal"] > share * counts.total() and counts["refused"] <= REFUSED_SHARE_MAX * counts.total()
+        total = counts.total() - counts["differs-alone"]
+        return counts["equal"] > max(share * total, EQUAL_MIN) and counts["refused"] <= REFUSED_SHARE_MAX * total
 
 
 def can_pair(one, other):

@@ -328,8 +328,11 @@ class Filled(Wrapper):
         """New rows repeat the old ones, but for their first column, by which they are removed again."""
         table = run.tables[name]
         columns = run.columns(table)
-        rows = run.ask_peer(f"SELECT {', '.join(columns)} FROM {table}")
-        if not rows or not all(re.fullmatch(r"-?\d{1,3}", row[0] or "0") for row in rows):
+        query = f"SELECT {', '.join(columns)} FROM {table}"
+        rows = run.ask_peer(query)
+        if not rows or not agree(query, run.ours.send(query), Answer(rows)):
+            return
+        if not all(re.fullmatch(r"-?\d{1,3}", row[0] or "0") for row in rows):
             return
         rests = ["".join(", " + self.literal(run, value) for value in row[1:]) for row in rows]
         added = ", ".join(f"({1000 + i}{rests[i % len(rows)]})" for i in range(run.random.choice(self.sizes) - len(rows)))
@@ -387,11 +390,16 @@ class Parameters(Wrapper):
             self.parameters = self.typed(run, text, constants)
         return send(client, text, self.parameters)
 
+    @staticmethod
+    def is_portable(oid):
+        """The binary form of a user's type, a regclass and its like has numbers that hold only in PostgreSQL."""
+        return 0 < oid < 10000 and oid not in (24, 2202, 2203, 2204, 2205, 2210, 4089, 4096)
+
     def typed(self, run, text, constants):
         values = [encoded(sql.unquoted(one) if one[0] == "'" else one) for one in constants]
         declared = [0 if one[0] == "'" else 1700 if "." in one else 23 if int(one) < 1 << 31 else 20 for one in constants]
         inferred = (self.binary and run.peer.parameter_types(text, declared)) or [0] * len(values)
-        forms = [self.encoder.binary_form(value, oid) if 0 < oid < 10000 else None for value, oid in zip(values, inferred)]
+        forms = [self.encoder.binary_form(value, oid) if self.is_portable(oid) else None for value, oid in zip(values, inferred)]
         return [
             (value, its, 0) if form is None else (form, oid, 1)
             for value, its, form, oid in zip(values, declared, forms, inferred)
@@ -523,7 +531,7 @@ WRAPPERS = [
     Interlude("restart", 0.2, act=lambda run: run.cluster.restart()),
     Interlude("split", 0.2, act=split),
     SecondConnection("second-connection", 0.4),
-    Partition("partition", 0.2, only=POSTGRESQL),
+    Partition("partition", 0.1, only=POSTGRESQL),
     Partitioned("partitioned", 0.1, only=POSTGRESQL),
     BehindView("view", 0.1),
     Placed("group", 0.2, pragma="PRAGMA group_tables = 'g{number}({table}.{column})'"),

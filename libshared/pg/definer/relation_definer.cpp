@@ -16,6 +16,7 @@
 #include "pg/query/tree/lenient_check.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
+#include "pg/type/values.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/sources.hpp"
@@ -211,10 +212,18 @@ std::string RelationDefiner::create_as(const CreateAsCommand& command, std::span
                            command.insertion.empty() && command.fills ? parameters : parameters.first(0), false);
   if (!command.insertion.empty()) {
     const auto insertion = must(unplaced(planner().read_filling(command.insertion, parameter_types)));
+    std::vector<sql::Parameter> typed{parameters.begin(), parameters.end()};
+    for (const auto& [number, type] : insertion->written.parameters) {  // Bind has left those without a type as texts
+      const bool is_untyped =
+          number <= std::min(typed.size(), parameter_types.size()) && parameter_types[number - 1] == oid::unknown;
+      if (const auto* const text = is_untyped ? std::get_if<std::string>(&typed[number - 1].value) : nullptr)
+        typed[number - 1].value = must(type == oid::numeric ? take_digits(*text, Format::text)
+                                                            : take_value(*text, type, Format::text, state().settings.zone()));
+    }
     NoRows none;
     SqlResult<sql::StatementResult> filled;
     const auto fill = [&](uint64_t) {
-      filled = executor().execute_sql(*insertion, parameters, none, {.fills_new_table = !transaction().in_block()});
+      filled = executor().execute_sql(*insertion, typed, none, {.fills_new_table = !transaction().in_block()});
     };
     const auto with_table = schema();
     const sql::Table* const made = with_table->find_table(command.table);

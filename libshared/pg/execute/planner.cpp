@@ -34,7 +34,11 @@ bool writes_only_by_views(const Statement& statement) {
 /// An expression has no declared type, so has_same_columns() does not see that it has changed.
 bool has_same_result_types(const Statement& before, const Statement& now) {
   const auto same = [](const NamedKind& a, const NamedKind& b) {
-    return a.kind.type == b.kind.type || a.kind.type == oid::unknown || b.kind.type == oid::unknown;
+    const uint32_t one = a.kind.type, other = b.kind.type;
+    // The numbers of these types follow their names, and their values are labels in any case.
+    const bool are_labels =
+        (is_enumeration(one) && is_enumeration(other)) || (is_enumeration_array(one) && is_enumeration_array(other));
+    return one == other || one == oid::unknown || other == oid::unknown || are_labels;
   };
   return std::ranges::equal(before.written.columns, now.written.columns, same);
 }

@@ -29,6 +29,9 @@ TEST_CASE("the query of a cursor or of a new table has the types of its paramete
   CHECK(rows(talk, "FETCH ALL FROM d") == "9.50");
   CHECK(run_with(talk, "CREATE TABLE u AS SELECT $1 / $2 AS q, $3 AS n", types, {"7", "2", "1.10"}).contains("C SELECT 1"));
   CHECK(rows(talk, "TABLE u") == "3|1.10");
+  REQUIRE(does(talk, "CREATE TABLE visit AS SELECT timestamptz '2031-02-02 00:00+00' AS at"));
+  CHECK(run_with(talk, "CREATE TABLE found AS SELECT * FROM visit WHERE at = $1", {0}, {"2031-02-02T00:00:00Z"})
+            .contains("C SELECT 1"));
 }
 
 TEST_CASE("a statement takes a parameter that its translation does not need") {
@@ -39,6 +42,15 @@ TEST_CASE("a statement takes a parameter that its translation does not need") {
   CHECK(run_with(talk, "SELECT $1", {oid::int4, oid::int4}, {"1", "2", "3"}).contains("E 08P01"));
   REQUIRE(does(talk, "PREPARE p AS SELECT fixed($1)"));
   CHECK(rows(talk, "EXECUTE p ('a')") == "77");
+}
+
+TEST_CASE("a prepared statement outlasts the renaming of an enumeration that it returns") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TYPE e AS ENUM ('a'); CREATE TABLE t (e e); INSERT INTO t VALUES ('a')"));
+  REQUIRE(does(talk, "PREPARE p AS SELECT array_agg(e) FROM t"));
+  CHECK(rows(talk, "EXECUTE p") == "{a}");
+  REQUIRE(does(talk, "ALTER TYPE e RENAME TO renamed"));
+  CHECK(rows(talk, "EXECUTE p") == "{a}");
 }
 
 TEST_CASE("a parameter is read as a literal of its type is") {
