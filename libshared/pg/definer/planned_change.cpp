@@ -6,6 +6,7 @@
 #include <set>
 
 #include "pg/define/names.hpp"
+#include "pg/depend/policy_meanings.hpp"
 #include "pg/depend/reprinter.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/list_text.hpp"
@@ -44,6 +45,7 @@ Reading PlannedChange::reading_of(const sql::Schema& schema) {
 void PlannedChange::run(const std::function<void()>& change, const std::function<void()>& convert) {
   if (is_idle()) return change ? change() : void();
   begin();
+  const depend::PolicyMeanings meanings{plan_, reading_of(*with_temporaries())};
   drop_dependents();
   if (change) set_views_aside(), change();
   const auto changed = schema();
@@ -57,6 +59,7 @@ void PlannedChange::run(const std::function<void()>& change, const std::function
   if (convert) convert();
   restate(texts.tightened);
   for (const auto& rebuild : texts.rebuilds) run_on(rebuild.table, rebuild.after);
+  meanings.check(reading_of(*with_temporaries()));
 }
 
 void PlannedChange::run(const std::vector<std::string>& statements, bool alone) {

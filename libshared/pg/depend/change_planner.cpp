@@ -55,7 +55,9 @@ class ChangePlanner {
       return sql::same_name(use.object, change.object) &&
              (use.kind == Use::alias || (use.kind == Use::column && use.part.empty()));
     };
-    if (one.is_stored_so && std::ranges::none_of(one.text.references, sees_all)) return Fate::keep;
+    // A column of a subquery's source may hide a name that no qualifier protects (policy_meanings.hpp).
+    const bool may_hide = one.kind == Part::policy && !sql::same_name(one.owner, change.object);
+    if (one.is_stored_so && !may_hide && std::ranges::none_of(one.text.references, sees_all)) return Fate::keep;
     return change.verb == Verb::extend ? Fate::refresh : Fate::print;
   }
 
@@ -125,7 +127,8 @@ class ChangePlanner {
     const bool of_column = change.kind == Use::column, is_unbound = one.form == Dependent::Form::unbound;
     switch (one.kind) {
       case Part::view: return is_unbound ? Fate::keep : !of_column ? Fate::refresh : may_retype() ? Fate::print : Fate::refuse;
-      case Part::policy: return of_column ? Fate::refuse : Fate::keep;
+      case Part::policy:  // a view or a function may get further columns
+        return of_column ? Fate::refuse : is_unbound || schema_.find_type(change.object) != nullptr ? Fate::keep : Fate::refresh;
       case Part::trigger:
       case Part::generated: return of_column && !may_retype() ? Fate::refuse : Fate::keep;
       case Part::default_value:
@@ -201,8 +204,18 @@ class ChangePlanner {
       if (fate == Fate::refuse) refuse_for(*one, change);
       if (fate == Fate::drop) drop(*one);
       else if (fate != Fate::keep) print(*one, fate, change);
+      if (fate != Fate::drop && change.kind == Use::column) follow_stars(*one);
     }
     if (is_table) follow_companions(change);
+  }
+
+  /// A view without a binding may show the columns that its tables have now, to the policies that read it.
+  void follow_stars(const Dependent& view) {
+    if (view.kind != Part::view || view.form == Dependent::Form::source || !starred_.insert(&view).second) return;
+    for (const Dependent* const one : dependencies_.dependents(view.holder, false)) {
+      if (one->kind != Part::policy) follow_stars(*one);
+      else if (one->form == Dependent::Form::source) print(*one, Fate::refresh, {Verb::redefine, view.holder});
+    }
   }
 
   /// A table shares its columns with its partitions, and its names with the query that fills it.
@@ -274,6 +287,7 @@ class ChangePlanner {
   std::set<std::tuple<Verb, std::string, std::string>> known_;    // changes, in lower case
   std::set<std::tuple<Part, std::string, std::string>> dropped_;  // by holder and name
   std::map<const Dependent*, size_t> printed_;                    // their places among the steps
+  std::set<const Dependent*> starred_;                            // views that follow_stars() has seen
 };
 
 }  // namespace

@@ -157,6 +157,17 @@ void add_foreign_keys(const sql::Table& table, const sql::Schema& schema, std::v
   }
 }
 
+/// Whether a function, a type or an array may yield rows of the relation, whose columns a policy then sees without naming it.
+bool is_row_type_in_use(const sql::Schema& schema, const std::string& relation, const Candidates& candidates) {
+  const auto has_rows = [](const sql::Column& column) { return is_composite_array(declared_type(column.type).oid); };
+  for (const auto& [id, one] : schema.objects())
+    if ((one.kind() == sql::ObjectKind::routine || is_type_kind(one.kind())) && one.name != relation && candidates.include(one))
+      return true;
+  return std::ranges::any_of(schema.tables, [&](const auto& entry) {
+    return candidates.include(entry.second) && std::ranges::any_of(entry.second.columns, has_rows);
+  });
+}
+
 }  // namespace
 
 const std::vector<Dependent>& Dependencies::parts_of(uint64_t id) {
@@ -183,8 +194,11 @@ std::vector<const Dependent*> Dependencies::dependents(const std::string& object
     if (in_tables && stored_.find_type(object) != nullptr && id >= temporary_ids && !table.sql.empty()) look_at(id);
   for (const auto& [id, view] : stored_.objects())
     if (is_type || candidates.include(view)) look_at(id);
+  const bool has_unnamed_rows =
+      !is_type && stored_.find_routine(object) == nullptr && is_row_type_in_use(stored_, object, candidates);
   for (const auto& [id, trigger] : stored_.triggers)
-    if (is_type || candidates.include(trigger)) look_at(id);
+    if (is_type || candidates.include(trigger) || (has_unnamed_rows && trigger.identity.kind == sql::ObjectKind::policy))
+      look_at(id);
   return out;
 }
 

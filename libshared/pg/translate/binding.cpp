@@ -52,6 +52,9 @@ class Binder {
   sql::BoundText bind(const Node& root, std::string_view sql) {
     find_anchors(sql);
     find_aliased(root, false);
+    // The stars of a view are written out, and those of an expression about a row stay.
+    if (std::ranges::any_of(found_.origins, [](const auto& one) { return one.second.source == nullptr; }))
+      find_starred(root, false);
     visit(root, found_.sources > 1);
     add_implied();
     return {edits_.apply(), std::move(references_)};
@@ -107,6 +110,16 @@ class Binder {
     if (node.is("RangeVar") && (is_merged || node["alias"]["colnames"])) aliased_.insert(&node);
     is_merged = node.is("JoinExpr") && (is_merged || node["isNatural"] || node["usingClause"] || node["alias"]);
     for (const Node& child : node) find_aliased(child, is_merged);
+  }
+
+  /// A star in a subquery of FROM or WITH passes on the names of its sources' columns.
+  void find_starred(const Node& node, bool is_derived) {
+    const auto is_star = [](const Node& result) { return result["val"]["fields"].back().is("A_Star"); };
+    is_derived = !node.is("SubLink") && (is_derived || node.is("RangeSubselect") || node["ctename"]);
+    for (const Node& result : node["targetList"])
+      if (is_derived && is_star(result))
+        for (const Node& source : node["fromClause"]) find_aliased(source, true);
+    for (const Node& child : node) find_starred(child, is_derived);
   }
 
   void visit(const Node& node, bool qualifies) {

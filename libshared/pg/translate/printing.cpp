@@ -39,6 +39,7 @@ class BoundPrinter {
     for (const sql::Reference& one : text_.references)
       for (const size_t offset : one.offsets)
         if (one.kind == Use::alias || one.written != one.name()) rename(one, tokens_.index_at(offset));
+    if (tree && !row_name_.empty()) make_way(tree->root());
     if (tree) keep_names(names_results ? tree->root() : tree->root()["targetList"].at(0)["val"]);
     sql::Edits edits{text_.source};
     for (const auto& [token, text] : replaced_)
@@ -77,7 +78,7 @@ class BoundPrinter {
         break;
       case Use::object:
         if (columns_.contains(token)) {
-          replaced_[token] = shown_identifier(place_of(schema_, one.object).name);
+          replaced_[token] = shown_identifier(row_name_ = place_of(schema_, one.object).name);
           break;
         }
         erase(token, last_of_name(token));
@@ -105,6 +106,24 @@ class BoundPrinter {
     return shown_place(place, place.schema != "public" || is_hidden || sql::is_twin(object));
   }
 
+  /// The name of a source in a subquery. It must not hide the row that the expression is about.
+  std::string source_name(std::string_view name) const {
+    if (!sql::same_name(name, row_name_)) return shown_identifier(name);
+    std::string other = row_name_ + "_1";
+    for (int number = 2; claimed_.contains(sql::to_lower(other)); ++number) other = fmt::format("{}_{}", row_name_, number);
+    return shown_identifier(other);
+  }
+
+  /// Gives the aliases and qualifiers that have the row's new name another. keep_relation() adds the aliases that are missing.
+  void make_way(const Node& node) {
+    for (const Node& child : node) make_way(child);
+    if (node.is("ColumnRef") && node["fields"].size() == 2 && sql::same_name(node["fields"].at(0).text(), row_name_))
+      replaced_.try_emplace(token_of(node), source_name(row_name_));
+    if (!node.is("RangeVar") || !sql::same_name(node["alias"]["aliasname"].text(), row_name_)) return;
+    const size_t last = last_of_name(token_of(node));
+    replaced_[last + (tokens_.is(last + 1, "AS") ? 2 : 1)] = source_name(row_name_);
+  }
+
   void keep_names(const Node& node) {
     for (const Node& child : node) keep_names(child);
     if (node.is("RangeVar")) keep_relation(node);
@@ -116,7 +135,9 @@ class BoundPrinter {
     size_t last = last_of_name(token_of(node));
     const std::string list = alias_list(aliases_[token_of(node)]);
     if (!node["alias"]) {
-      if (replaced_.contains(last) || !list.empty()) append_to(last, " AS " + shown_identifier(node["relname"].text()) + list);
+      const std::string_view name = node["relname"].text();
+      if (replaced_.contains(last) || !list.empty() || sql::same_name(name, row_name_))
+        append_to(last, " AS " + source_name(name) + list);
       return;
     }
     if (aliases_[token_of(node)].empty()) return;
@@ -192,6 +213,7 @@ class BoundPrinter {
   std::map<size_t, std::vector<const sql::Reference*>> aliases_;  // by the first token of their relation
   std::set<size_t> columns_;                                      // tokens with which a ColumnRef begins
   std::set<std::string_view> common_tables_;
+  std::string row_name_;           // of the row that an expression is about, if its table has a new one
   std::set<std::string> claimed_;  // in lower case: the names in the text, and those of new columns
 };
 
