@@ -39,6 +39,7 @@ class BoundPrinter {
     for (const sql::Reference& one : text_.references)
       for (const size_t offset : one.offsets)
         if (one.kind == Use::alias || one.written != one.name()) rename(one, tokens_.index_at(offset));
+    if (fixed_sources_.contains(sql::to_lower(row_name_))) row_name_.clear();  // ../depend/policy_meanings.hpp judges that
     if (tree && !row_name_.empty()) make_way(tree->root());
     if (tree) keep_names(names_results ? tree->root() : tree->root()["targetList"].at(0)["val"]);
     sql::Edits edits{text_.source};
@@ -62,6 +63,7 @@ class BoundPrinter {
 
   void survey(const Node& node) {
     if (node.is("ColumnRef")) columns_.insert(token_of(node));
+    if (node["alias"] && !node.is("RangeVar")) fixed_sources_.insert(sql::to_lower(node["alias"]["aliasname"].text()));
     if (node["ctename"]) common_tables_.insert(node["ctename"].text());
     if (node.is("String") || node.member().ends_with("name")) claimed_.insert(sql::to_lower(node.text()));
     if (node.is("ResTarget") && !node["name"]) claimed_.insert(sql::to_lower(queries::result_name(node["val"], &schema_)));
@@ -213,8 +215,9 @@ class BoundPrinter {
   std::map<size_t, std::vector<const sql::Reference*>> aliases_;  // by the first token of their relation
   std::set<size_t> columns_;                                      // tokens with which a ColumnRef begins
   std::set<std::string_view> common_tables_;
-  std::string row_name_;           // of the row that an expression is about, if its table has a new one
-  std::set<std::string> claimed_;  // in lower case: the names in the text, and those of new columns
+  std::set<std::string> fixed_sources_;  // in lower case: aliases of subqueries, functions and joins, which have no offset
+  std::string row_name_;                 // of the row that an expression is about, if its table has a new one
+  std::set<std::string> claimed_;        // in lower case: the names in the text, and those of new columns
 };
 
 }  // namespace
