@@ -61,7 +61,7 @@ def sqllogictest(path):
         lines = lines[len(conditions) :]
         if lines and lines[0].startswith(("statement", "query")):
             if all((word == "onlyif") == (engine == "sqlite") for word, engine in conditions):
-                statements.append("\n".join(lines[1:]))
+                statements += re.split(r";\s*\n(?=(?:DROP|CREATE) )", "\n".join(lines[1:]))
     return Script(f"{path.parent.name}/{path.stem}", SQLITE, statements)
 
 

@@ -131,7 +131,8 @@ SqlResult<void> ChangeRunner::check_constraints(const WriteBuffer::Mark& mark, b
   }
   // SQLite and PostgreSQL find a duplicate key at its row, so that error comes before the violation of a foreign key.
   if (!checked && checked.error().error.state != SqlState::foreign_key_violation) return checked;
-  if (const auto ended = work_.stages().end_statement(); !ended) return std::unexpected(to_sql_error(ended.error()));
+  if (const auto ended = checked ? work_.stages().end_statement() : Result<void>{}; !ended)
+    return std::unexpected(to_sql_error(ended.error()));
   if (auto clash = txn_->buffer().take_clash()) return errors_.of_store({Code::exists, "the key exists", {}, *std::move(clash)});
   if (const auto locked = checked ? work_.stages().lock_freed() : Result<void>{}; !locked)
     return errors_.of_store(locked.error());
