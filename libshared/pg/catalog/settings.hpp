@@ -132,9 +132,9 @@ class Settings {
   mutable std::optional<uint64_t> parsed_version_;
   mutable std::string zone_name_;  // of parsed_.zone
   uint64_t version_ = 0;
-  bool touched_ = false;             // since take_changes()
-  std::shared_ptr<const State> at_begin_;  // of the open transaction; nullptr: none is
-  std::map<std::string, std::string, std::less<>> told_;   // reported ones, as the client knows them
+  bool touched_ = false;                                  // since take_changes()
+  std::shared_ptr<const State> at_begin_;                 // of the open transaction; nullptr: none is
+  std::map<std::string, std::string, std::less<>> told_;  // reported ones, as the client knows them
 };
 
 }  // namespace ddb::pg

@@ -239,7 +239,7 @@ std::string stored_immutable(const Expression& value, const sql::Table& table, c
 }
 
 std::string settled_words(const Expression& value, const sql::Table& table, const sql::Column* column) {
-  const std::string words = value.stored_words();
+  std::string words = value.stored_words();
   const Parsed query{"SELECT " + words, value.text};
   if (!query) return words;
   const Expression whole = sole_expression(query);

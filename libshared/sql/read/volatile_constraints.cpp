@@ -8,6 +8,7 @@
 #include "sql/condition/volatile_calls.hpp"
 #include "sql/read/key_ranges.hpp"
 #include "sql/row/rows.hpp"
+#include "sql/row/sqlite_values.hpp"
 
 namespace ddb::sql {
 
