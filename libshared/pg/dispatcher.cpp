@@ -142,7 +142,7 @@ Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> p
           [&](const ExecuteCommand& command) { return run_prepared(statement, command, rows, alone); },
           [&](const DeallocateCommand& command) { return deallocate(command); },
           [&](const DeclareCommand& command) { return portals.declare(statement, command, parameters); },
-          [&](const FetchCommand& command) { return portals.fetch(command); },
+          [&](const FetchCommand& command) { return portals.fetch(command, rows); },
           [&](const CloseCommand& command) { return portals.close(command); },
 
           [&](const CreateCommand& command) { return definers.relations.create(command, parameters, alone); },

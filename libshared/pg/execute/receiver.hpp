@@ -4,8 +4,11 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
+#include <vector>
 
 #include "pg/define/statement.hpp"
+#include "pg/type/field.hpp"
 #include "sql/execute/pausing_rows.hpp"
 
 namespace ddb::pg {
@@ -22,6 +25,12 @@ class Receiver : public sql::PausingRows {
   virtual uint64_t sent() const { return 0; }
   /// The rows are those of another statement, which the client's statement runs.
   virtual void are_of(const std::shared_ptr<Statement>&) {}
+  /// In place of columns(), for the rows of a FETCH, whose types its cursor has settled.
+  virtual Result<void> cursor_columns(std::span<const Field> fields) {
+    std::vector<sql::ColumnInfo> named;
+    for (const Field& field : fields) named.push_back({field.name, {}});
+    return columns(named);
+  }
   /// The statement has succeeded.
   virtual void finish() {}
   /// The error with which the receiver has stopped the statement.

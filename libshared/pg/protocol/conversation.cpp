@@ -202,7 +202,7 @@ void Conversation::run_query() {
     } else {
       if (const auto later = std::span{query_->statements}.subspan(query_->next); !later.empty())
         lookahead_.announce(**statement, values, later);
-      Portal portal{.statement = *statement, .describe = true};
+      Portal portal{.statement = *statement, .describe = true, .is_simple = true};
       PortalRows rows{state_, connection_, output_, portal, UINT64_MAX};
       auto tag = runner_.run(**statement, values, rows, alone);
       if (tag) put_command_complete(output_.bytes(), *tag);

@@ -18,7 +18,7 @@ const CursorWindow::Row* CursorWindow::current() const {
 /// `further`: the rows that will be wanted behind that place.
 void CursorWindow::go_to(int64_t place, const Source& source, int64_t further) {
   const size_t bytes_max = !scrolls_ ? 2 << 20 : *scrolls_ ? 64 << 20 : 0;
-  const auto size_of = [](const Row& row) { return sizeof(Row) + row.message.size() + row.key.size(); };
+  const auto size_of = [](const Row& row) { return sizeof(Row) + row.size(); };
   place = std::max<int64_t>(place, 0);
   if ((dropped_ > 0 && place <= dropped_) || (!scrolls() && place < place_)) stop_going_back(scrolls_ == true);
   while (rows_read() < place) {

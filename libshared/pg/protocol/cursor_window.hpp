@@ -14,10 +14,7 @@ namespace ddb::pg {
 /// It throws Refusals. Not thread-safe.
 class CursorWindow {
  public:
-  struct Row {
-    Bytes message;
-    Bytes key;  // for WHERE CURRENT OF
-  };
+  using Row = Bytes;
   /// Returns the next row of the query; nullopt: it has ended. It is told how many will be asked for, this one included.
   using Source = std::function<std::optional<Row>(uint64_t wanted)>;
 

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "pg/protocol/binary_records.hpp"
 #include "pg/query/tree/type_rules.hpp"
 #include "pg/type/values.hpp"
@@ -19,15 +17,11 @@ const Portal* fetched_cursor(Portals& portals, const Statement& statement) {
   return fetch == nullptr || fetch->move ? nullptr : portals.find(fetch->cursor).value_or(nullptr);
 }
 
-std::vector<Field> fields_of_cursor(const Portal& cursor) {
-  if (cursor.started || !cursor.statement->columns) return cursor.fields();
-  return fields_of(*cursor.statement, *cursor.statement->columns, cursor.formats, {});
-}
-
-/// A cursor keeps its rows as messages, in the format that it was declared with.
-bool has_formats(const Portal& cursor, const Formats& formats) {
-  const auto is_binary = [](const Formats& all) { return std::ranges::count(all, Format::binary) > 0; };
-  return is_binary(cursor.formats) == is_binary(formats);
+std::vector<Field> fields_of_cursor(const Portal& cursor, const Formats& formats) {
+  if (!cursor.started && cursor.statement->columns) return fields_of(*cursor.statement, *cursor.statement->columns, formats, {});
+  std::vector<Field> fields = cursor.fields();
+  set_formats(fields, formats);
+  return fields;
 }
 
 }  // namespace
@@ -92,17 +86,16 @@ SqlResult<void> ExtendedQuery::describe(const Describe& message, const Message* 
     auto portal = portals_.find(message.name);
     if (!portal) return std::unexpected(portal.error());
     Statement& statement = prepared_.meant(*(*portal)->statement);
-    if (!statement.columns || statement.columns->empty()) {
-      if (std::holds_alternative<FetchCommand>(statement.command)) (*portal)->describe = true;
-      else put_plain(output_.bytes(), 'n');
-      return {};
-    }
+    const Portal* const cursor = fetched_cursor(portals_, statement);
+    if (cursor == nullptr && (!statement.columns || statement.columns->empty()))
+      return put_plain(output_.bytes(), 'n'), SqlResult<void>{};
     (*portal)->describe = true;
     const auto* execute_next = next == nullptr ? nullptr : std::get_if<Execute>(next);
     if (execute_next != nullptr && execute_next->portal == message.name && !(*portal)->started) return {};
     (*portal)->describe = false;
-    tell_fields(statement,
-                (*portal)->started ? (*portal)->fields() : fields_of(statement, *statement.columns, (*portal)->formats, {}));
+    if (cursor != nullptr) tell_fields(*cursor->statement, fields_of_cursor(*cursor, (*portal)->formats));
+    else if ((*portal)->started) tell_fields(statement, (*portal)->fields());
+    else tell_fields(statement, fields_of(statement, *statement.columns, (*portal)->formats, {}));
     return {};
   }
   const auto prepared = prepared_.find(message.name);
@@ -111,7 +104,8 @@ SqlResult<void> ExtendedQuery::describe(const Describe& message, const Message* 
   for (uint32_t& type : types) type = type == oid::unknown ? oid::text : type;
   put_parameter_description(output_.bytes(), types);
   Statement& statement = prepared_.meant(***prepared);
-  if (const Portal* const cursor = fetched_cursor(portals_, statement)) tell_fields(statement, fields_of_cursor(*cursor));
+  if (const Portal* const cursor = fetched_cursor(portals_, statement))
+    tell_fields(*cursor->statement, fields_of_cursor(*cursor, {}));
   else if (!statement.columns || statement.columns->empty()) put_plain(output_.bytes(), 'n');
   else tell_fields(statement, fields_of(statement, *statement.columns, {}, {}));
   return {};
@@ -141,11 +135,6 @@ SqlResult<void> ExtendedQuery::execute(const Execute& message, bool alone) {
   if (auto may = planner_.may_run(*statement); !may) return may;
   if (auto held = portals_.hold_before(*statement); !held) return held;
   if (portal.started) return continue_portal(portal, rows_max);
-  // A client that has only the statement's description reads the rows in the format that it has asked for.
-  const Portal* const cursor = portal.describe || statement->types.empty() ? nullptr : fetched_cursor(portals_, *statement);
-  if (cursor != nullptr && !has_formats(*cursor, portal.formats))
-    return refuse("0A000", "FETCH in another format than that of its cursor is not supported",
-                  "declare the cursor BINARY for binary rows, and only then");
   if (const auto* copy = std::get_if<CopyCommand>(&statement->command); copy != nullptr && copy->from)
     return copy_.begin(*statement, *copy, false);
   portal.started = true;

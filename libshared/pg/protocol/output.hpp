@@ -4,6 +4,7 @@
 #include <span>
 #include <string>
 
+#include "pg/protocol/rows.hpp"
 #include "pg/session/notices.hpp"
 #include "pg/session/state.hpp"
 #include "pg/wire/reply.hpp"
@@ -32,6 +33,13 @@ class Output final : public Notices {
   /// In the client's encoding.
   void tell(Report report) override;
   void tell_columns(std::span<const Field> fields);
+  /// After an error of put_row(), nothing of the row is left.
+  SqlResult<void> tell_row(std::span<const Field> fields, std::span<const sql::ValueView> values) {
+    const size_t before = out_.size();
+    auto put = put_row(out_, fields, values, state_.settings);
+    if (!put) out_.resize(before);
+    return put;
+  }
 
   /// Sends a fatal error, and ends the conversation.
   void say_goodbye(std::string sqlstate, std::string reason, std::string hint = {});

@@ -1,5 +1,7 @@
 #include "pg/protocol/portal.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -15,9 +17,18 @@ const std::vector<Field>& Portal::fields() const {
   return described ? described->fields : none;
 }
 
+SqlResult<std::vector<sql::ValueView>> held_values(BytesView row) {
+  codec::RowReader reader;
+  bool is_whole = reader.open(row).has_value();
+  std::vector<sql::ValueView> values(is_whole ? reader.cells() : 0);
+  for (uint32_t i = 0; i < values.size(); ++i) is_whole = is_whole && reader.read(i, values[i]);
+  if (!is_whole) return std::unexpected(SqlError{codec::damaged_cells().error(), "58030", {}});
+  return values;
+}
+
 /// A client reads rows by what it was told of them when it prepared the statement: drivers prepare it again after this error.
 Result<void> PortalRows::columns(std::span<const sql::ColumnInfo> columns) {
-  columns = columns.first(columns.size() - key_size());
+  columns = columns.first(columns.size() - portal_.key_size());
   const auto& told = portal_.statement->columns;
   const auto same = [](const sql::ColumnInfo& a, const sql::ColumnInfo& b) {
     return a.name == b.name && a.declared_type == b.declared_type;
@@ -29,6 +40,19 @@ Result<void> PortalRows::columns(std::span<const sql::ColumnInfo> columns) {
   settles_ = true;
   if (was_told && portal_.statement->is_sql()) columns_.reset();
   else columns_.emplace(columns.begin(), columns.end());
+  return {};
+}
+
+Result<void> PortalRows::cursor_columns(std::span<const Field> fields) {
+  Statement::Described made{portal_.formats, {fields.begin(), fields.end()}, {}};
+  if (const size_t formats = portal_.formats.size(); formats > 1 && formats != fields.size()) {
+    const std::string message =
+        fmt::format("bind message has {} result formats but query has {} columns", formats, fields.size());
+    return stop(refuse("08P01", message).error());
+  }
+  if (!portal_.is_simple) set_formats(made.fields, portal_.formats);
+  portal_.described = std::make_shared<const Statement::Described>(std::move(made));
+  if (std::exchange(portal_.describe, false)) output_.tell_columns(portal_.fields());
   return {};
 }
 
@@ -64,23 +88,15 @@ Result<void> PortalRows::stop(SqlError refusal) {
 }
 
 Result<void> PortalRows::row(std::span<const sql::ValueView> values) {
-  const auto key = values.last(key_size());
-  values = values.first(values.size() - key.size());
-  if (settles_) settle(values);
+  const auto shown = values.first(values.size() - portal_.key_size());
+  if (settles_) settle(shown);
   DDB_ASSERT(sent_ <= rows_max_);
-  const bool holds = sent_ == rows_max_;
-  Bytes held;
-  Bytes& out = holds ? held : output_.bytes();
-  const size_t before = out.size();
-  if (auto put = put_row(out, portal_.fields(), values, state_.settings); !put) {
-    out.resize(before);
-    return stop(put.error());
-  }
-  if (holds) {
+  if (sent_ == rows_max_) {
     to_hold_ -= std::min<uint64_t>(to_hold_, 1);
-    auto kept = portal_.held.push({key.empty() ? Bytes{} : codec::encode_row(0, key), held});
+    auto kept = portal_.held.push({{}, codec::encode_row(0, values)});
     return kept ? kept : stop({kept.error(), "53100", {}});
   }
+  if (auto put = output_.tell_row(portal_.fields(), shown); !put) return stop(put.error());
   ++sent_;
   if (!output_.flush_batch()) return ddb::fail(Code::io, "the client is gone");
   return {};

@@ -33,16 +33,22 @@ struct Portal {
   std::shared_ptr<Statement> statement;
   std::vector<sql::Parameter> parameters = {};
   Formats formats = {};
-  bool describe = false;  // RowDescription is due, with the first row's types
+  bool describe = false;   // RowDescription is due, with the first row's types
+  bool is_simple = false;  // of the simple protocol, where a FETCH has the formats of its cursor
   bool started = false;
   std::shared_ptr<const Statement::Described> described = {};  // null: no columns so far
-  sql::SpillQueue held{MemoryUse::result};                     // DataRows beyond what was asked for
+  sql::SpillQueue held{MemoryUse::result};                     // rows beyond what was asked for, for held_values()
   std::shared_ptr<PortalRows> later = {};                      // computes those behind them, as long as that waits
   std::unique_ptr<CursorState> cursor = {};
   std::string tag = {};  // of a statement that changed rows, for when the last of them has gone; empty: a query
 
   const std::vector<Field>& fields() const;
+  /// How many values at the end of each row are a key for WHERE CURRENT OF, which the client does not get.
+  size_t key_size() const { return cursor ? cursor->key_size : 0; }
 };
+
+/// A row waits as values, because each FETCH may ask for another format, under other settings. They borrow from `row`.
+SqlResult<std::vector<sql::ValueView>> held_values(BytesView row);
 
 /// Rows of a portal: the first `rows_max` go out, the others wait in it, or for its next Execute or FETCH to have them computed.
 class PortalRows final : public Receiver {
@@ -51,6 +57,7 @@ class PortalRows final : public Receiver {
       : state_{state}, connection_{connection}, output_{output}, portal_{portal}, rows_max_{rows_max} {}
 
   Result<void> columns(std::span<const sql::ColumnInfo> columns) override;
+  Result<void> cursor_columns(std::span<const Field> fields) override;
   Result<void> row(std::span<const sql::ValueView> values) override;
   bool full() override { return waits_ = !all_ && sent_ >= rows_max_ && to_hold_ == 0; }
   void take_all() override { all_ = true; }
@@ -67,7 +74,6 @@ class PortalRows final : public Receiver {
   std::optional<SqlError> take_refusal() override { return std::exchange(refusal_, {}); }
 
  private:
-  size_t key_size() const { return portal_.cursor ? portal_.cursor->key_size : 0; }
   void settle(std::span<const sql::ValueView> first_row);
   Result<void> stop(SqlError refusal);
 

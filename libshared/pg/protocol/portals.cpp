@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "base/assert.hpp"
-#include "codec/row.hpp"
 #include "pg/define/refusals.hpp"
 #include "pg/execute/leniency_uses.hpp"
 #include "pg/execute/statement_traits.hpp"
@@ -68,7 +67,10 @@ SqlResult<uint64_t> Portals::send_held(Portal& portal, uint64_t most) {
   for (; sent < most && !portal.held.empty() && output_.flush_batch(); ++sent) {
     const auto row = portal.held.pop();
     if (!row) return std::unexpected(SqlError{row.error(), "58030", {}});
-    output_.bytes() += row->value;
+    auto values = held_values(row->value);
+    if (!values) return std::unexpected(values.error());
+    values->resize(values->size() - portal.key_size());
+    if (auto told = output_.tell_row(portal.fields(), *values); !told) return std::unexpected(told.error());
   }
   return output_.is_open() ? SqlResult<uint64_t>{sent} : refuse("08006", "the client is gone");
 }
@@ -162,22 +164,26 @@ std::optional<CursorWindow::Row> Portals::next_row(Portal& portal, uint64_t want
   if (portal.held.empty()) return std::nullopt;
   const auto row = portal.held.pop();
   if (!row) define::stop(SqlError{row.error(), "58030", {}});
-  return CursorWindow::Row{Bytes{row->value}, Bytes{row->key}};
+  return CursorWindow::Row{row->value};
 }
 
-Tag Portals::fetch(const FetchCommand& command) {
+Tag Portals::fetch(const FetchCommand& command, Receiver& rows) {
   auto found = find(command.cursor);
   if (!found) return refuse("34000", "cursor \"" + command.cursor + "\" does not exist");
   Portal& portal = **found;
   if (!portal.cursor) portal.cursor = std::make_unique<CursorState>(CursorWindow{false}, portal.statement->text);
   if (!portal.started) must(start_cursor(portal));
-  if (!command.move) output_.tell_columns(portal.fields());
-  const auto send = [&](const CursorWindow::Row& row) {
-    if (!command.move) output_.bytes() += row.message;
-    if (!output_.flush_batch()) define::stop("08006", "the client is gone");
+  const auto check = [&](const Result<void>& taken) {
+    if (!taken) define::stop(rows.take_refusal().value_or(sql::to_sql_error(taken.error())));
   };
-  const uint64_t rows = portal.cursor->window.move(command, [&](uint64_t wanted) { return next_row(portal, wanted); }, send);
-  return fmt::format("{} {}", command.move ? "MOVE" : "FETCH", rows);
+  if (!command.move) check(rows.cursor_columns(portal.fields()));
+  const auto send = [&](const CursorWindow::Row& row) {
+    if (command.move) return;
+    const std::vector<sql::ValueView> values = must(held_values(row));
+    check(rows.row(std::span{values}.first(values.size() - portal.key_size())));
+  };
+  const uint64_t count = portal.cursor->window.move(command, [&](uint64_t wanted) { return next_row(portal, wanted); }, send);
+  return fmt::format("{} {}", command.move ? "MOVE" : "FETCH", count);
 }
 
 SqlResult<codec::Value> Portals::current_key(const std::string& cursor, const std::string& table, size_t part) {
@@ -193,10 +199,10 @@ SqlResult<codec::Value> Portals::current_key(const std::string& cursor, const st
       check(open.table, open.place > 0 && open.place <= std::ssize(open.keys));
       return open.keys[static_cast<size_t>(open.place) - 1].at(part);
     }
-    const CursorWindow::Row* const row = found->second.cursor->window.current();
-    codec::RowReader key;
-    check(found->second.cursor->table, row != nullptr && key.open(row->key) && part < key.cells());
-    return codec::to_owned(key.cell(static_cast<uint32_t>(part)).value_or(codec::ValueView{}));
+    const CursorState& state = *found->second.cursor;
+    check(state.table, state.window.current() != nullptr && part < state.key_size);
+    const std::vector<sql::ValueView> values = must(held_values(*state.window.current()));
+    return codec::to_owned(values[values.size() - state.key_size + part]);
   });
 }
 

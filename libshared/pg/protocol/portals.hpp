@@ -59,7 +59,7 @@ class Portals : private PortalsUses {
 
   /// These may also throw their errors (define/refusals.hpp).
   Tag declare(const Statement& declaration, const DeclareCommand& command, std::span<const sql::Parameter> parameters);
-  Tag fetch(const FetchCommand& command);
+  Tag fetch(const FetchCommand& command, Receiver& rows);
   Tag close(const CloseCommand& command);
 
  private:

@@ -45,6 +45,11 @@ SqlResult<void> put_binary_field(Bytes& out, const Field& field, const sql::Valu
 
 }  // namespace
 
+void set_formats(std::span<Field> fields, const Formats& formats) {
+  for (size_t i = 0; i < fields.size(); ++i)
+    fields[i].format = formats.size() == 1 ? formats[0] : i < formats.size() ? formats[i] : Format::text;
+}
+
 SqlResult<void> encode(Bytes& out, size_t begin, const Encoding& encoding) {
   if (encoding.is_utf8()) return {};
   DDB_ASSERT(begin <= out.size());
@@ -55,7 +60,8 @@ SqlResult<void> encode(Bytes& out, size_t begin, const Encoding& encoding) {
   return {};
 }
 
-SqlResult<void> put_row(Bytes& out, std::span<const Field> fields, std::span<const sql::ValueView> values, const Settings& settings) {
+SqlResult<void> put_row(Bytes& out, std::span<const Field> fields, std::span<const sql::ValueView> values,
+                        const Settings& settings) {
   MessageWriter row{out, 'D'};
   if (fields.empty()) values = {};  // see no_columns
   DDB_ASSERT(values.size() <= fields.size());
@@ -82,8 +88,8 @@ SqlResult<void> put_row(Bytes& out, std::span<const Field> fields, std::span<con
   return {};
 }
 
-std::vector<Field> fields_of(const Statement& statement, std::span<const sql::ColumnInfo> columns,
-                             const Formats& formats, std::span<const sql::ValueView> first_row, const sql::Session* session) {
+std::vector<Field> fields_of(const Statement& statement, std::span<const sql::ColumnInfo> columns, const Formats& formats,
+                             std::span<const sql::ValueView> first_row, const sql::Session* session) {
   const bool told = statement.types.size() == columns.size();
   const auto& typed = statement.written.columns;
   const bool read = typed.size() == columns.size();
@@ -93,7 +99,8 @@ std::vector<Field> fields_of(const Statement& statement, std::span<const sql::Co
   for (size_t i = 0; i < columns.size(); ++i) {
     Field field{.name = read ? typed[i].name : columns[i].name};
     const bool has_kind = read && typed[i].kind.type != oid::unknown;
-    const DeclaredType declared = has_kind ? DeclaredType{typed[i].kind.type, typed[i].kind.modifier} : declared_type(columns[i].declared_type);
+    const DeclaredType declared =
+        has_kind ? DeclaredType{typed[i].kind.type, typed[i].kind.modifier} : declared_type(columns[i].declared_type);
     field.type = told ? statement.types[i] : declared.oid;
     if (field.type == declared.oid) field.modifier = declared.modifier;
     if (field.type == oid::unknown) field.type = i < first_row.size() ? type_of_value(first_row[i]) : oid::text;
@@ -102,11 +109,10 @@ std::vector<Field> fields_of(const Statement& statement, std::span<const sql::Co
       field.relation = static_cast<uint32_t>(oid_of(typed[i].kind.table));
       field.place = typed[i].kind.place;
     }
-    if (!formats.empty()) field.format = formats.size() == 1 ? formats[0] : i < formats.size() ? formats[i] : Format::text;
-    if (read && typed[i].kind.fields && session != nullptr)
-      field.parts = record_parts(typed[i].kind, *session->present_schema());
+    if (read && typed[i].kind.fields && session != nullptr) field.parts = record_parts(typed[i].kind, *session->present_schema());
     fields.push_back(std::move(field));
   }
+  set_formats(fields, formats);
   return fields;
 }
 

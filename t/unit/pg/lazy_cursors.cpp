@@ -18,7 +18,20 @@ TEST_CASE("FETCH, SHOW ALL and PRAGMA are described with their columns") {
   CHECK(described("MOVE c").contains("\nn\n"));
   CHECK(described("FETCH c").contains("T n:23\n"));
   CHECK(talk.ask(bound("", "") + execute("") + sync_point()).contains("D 7\n"));
-  CHECK(talk.ask(bound("", "", {}, Format::text, Format::binary) + execute("") + sync_point()).contains("E 0A000"));
+}
+
+TEST_CASE("each FETCH has the format that it asks for, and the settings of its time") {
+  Talk talk;
+  REQUIRE(does(talk, "BEGIN; DECLARE c SCROLL CURSOR FOR SELECT 1094861636 AS n; DECLARE b BINARY CURSOR FOR SELECT 1094861636"));
+  const auto fetched = [&](std::string_view sql, Format format) {
+    return talk.ask(parse("", sql) + bound("", "", {}, Format::text, format) + execute("") + sync_point());
+  };
+  CHECK(fetched("FETCH FIRST FROM c", Format::binary) == "1\n2\nD ABCD\nC FETCH 1\nZ T\n");
+  CHECK(fetched("FETCH FIRST FROM c", Format::text).contains("D 1094861636\n"));
+  CHECK(fetched("FETCH FIRST FROM b", Format::text).contains("D 1094861636\n"));
+  CHECK(rows(talk, "FETCH FIRST FROM b") == "ABCD");
+  REQUIRE(does(talk, "DECLARE d CURSOR FOR SELECT timestamptz '2024-01-01 00:00+00'; SET TimeZone = 'Asia/Tokyo'"));
+  CHECK(rows(talk, "FETCH d") == "2024-01-01 09:00:00+09");
 }
 
 TEST_CASE("a cursor's rows are computed when they are fetched") {
