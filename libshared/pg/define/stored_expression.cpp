@@ -213,7 +213,8 @@ class StoredWriter {
   /// The catalogs show those of the loose translation as PostgreSQL would, so these are kept if they mean the same.
   std::string words(const queries::Value& exact, const SqlResult<queries::Value>& loose) const {
     const auto is_internal = [](const queries::Value& one) { return one.name.starts_with("pg_"); };
-    if (loose && !names_domain_ && !any_node(*loose, is_internal)) {
+    const auto is_path = [](const queries::Value& one) { return one.type() == queries::jsonpath; };  // it is cast to text there
+    if (loose && !names_domain_ && !any_node(*loose, is_internal) && !any_node(exact, is_path)) {
       const std::string sql = print(*loose), plain = with_single_spaces(in_postgres_words(sql));
       if (deparsed_sql(sql, table_) && says_all(plain) && means(plain, exact)) return plain;
     }

@@ -88,6 +88,8 @@ std::string with_single_spaces(std::string_view expression) {
   for (const Token& token : scan(expression)) {
     if (token.offset > behind && token.size > 0) out += ' ';
     out += expression.substr(token.offset, token.size);
+    // A definition has no parameters, so this is the absolute value of a column.
+    if (token.kind == sql::TokenKind::parameter && expression[token.offset] == '@') out.insert(out.size() - token.size + 1, " ");
     behind = token.end();
   }
   return out;

@@ -52,15 +52,26 @@ bool opens_array(std::string_view text, const Tokens& tokens, size_t at, bool in
   return operand && (before.end() == at || text.substr(at).starts_with("[]"));
 }
 
+/// To SQLite a parameter ends each of a@@to_tsquery('a'), a<@b, a#b and a[1:b].
+bool is_operator_before_name(std::string_view text, const sql::Token& plain, const Tokens& before, bool in_brackets) {
+  const size_t at = plain.offset;
+  const char last = !before.empty() && before.back().end() == at ? text[at - 1] : ' ';
+  if (text[at] == '@' && last == '@') return true;
+  if (plain.kind != TokenKind::parameter || plain.size < 2 || is_digit(text[at + 1])) return false;
+  if (text[at] == ':')
+    return in_brackets && (before.back().kind != TokenKind::symbol || before.is_any(before.size() - 1, {"[", "]", ")"}));
+  return text[at] == '#' || (text[at] == '@' && (last == '<' || text[at + 1] == '$'));
+}
+
 /// The token at `at`, where space has been skipped, if it is one that only PostgreSQL has; size zero: it is not.
 Token own(std::string_view text, const sql::Token& plain, const Tokens& before, size_t open_brackets) {
   const size_t at = plain.offset;
   const std::string_view rest = text.substr(at);
   const auto token = [&](TokenKind kind, size_t size, Form form) { return Token{{kind, at, size}, form}; };
   if (rest.starts_with("::")) return token(TokenKind::symbol, 2, Form::cast);
-  // To SQLite the end of @@to_tsquery('a') is a parameter.
-  if (rest.starts_with('@') && !before.empty() && before.back().end() == at && text[at - 1] == '@') return token(TokenKind::illegal, 1, Form::plain);
-  if (rest.starts_with('[') && opens_array(text, before, at, open_brackets > 0)) return token(TokenKind::symbol, 1, Form::bracket);
+  if (is_operator_before_name(text, plain, before, open_brackets > 0)) return token(TokenKind::illegal, 1, Form::plain);
+  if (rest.starts_with('[') && opens_array(text, before, at, open_brackets > 0))
+    return token(TokenKind::symbol, 1, Form::bracket);
   if (rest.starts_with(']') && open_brackets > 0) return token(TokenKind::symbol, 1, Form::bracket);
   if (plain.kind == TokenKind::word && plain.size == 1 && (rest[0] | 32) == 'e' && rest.size() > 1 && rest[1] == '\'') {
     const size_t end = escaped_end(rest);
@@ -220,13 +231,17 @@ std::vector<std::string_view> split(std::string_view script) {
   for (size_t i = 0; i < tokens.size(); ++i) {
     const bool end = tokens[i].kind == TokenKind::end;
     depth += tokens.is(i, "(") ? 1 : tokens.is(i, ")") ? -1 : 0;
-    atomic = atomic || (tokens.is(begin, "CREATE") && tokens.is(i, "BEGIN") && tokens.is(i + 1, "ATOMIC") && !tokens.is(i + 2, "END"));
+    atomic =
+        atomic || (tokens.is(begin, "CREATE") && tokens.is(i, "BEGIN") && tokens.is(i + 1, "ATOMIC") && !tokens.is(i + 2, "END"));
     if (!end && tokens[i].kind != TokenKind::semicolon) continue;
     const size_t word = begin + (tokens.is_any(begin + 1, {"TEMP", "TEMPORARY"}) ? 2 : 1);
     bool trigger = tokens.is(begin, "CREATE") && tokens.is(word, "TRIGGER");
-    for (size_t at = word; trigger && at < i && !tokens.is(at, "BEGIN"); ++at) trigger = !tokens.is(at, "EXECUTE");  // which has no body
-    const bool inside = (trigger || atomic) && !(i > begin + 1 && tokens.is(i - 1, "END") && tokens[i - 2].kind == TokenKind::semicolon);
-    const bool in_rule = depth > 0 && tokens.is(begin, "CREATE") && tokens.is(begin + (tokens.is(begin + 1, "OR") ? 3 : 1), "RULE");
+    for (size_t at = word; trigger && at < i && !tokens.is(at, "BEGIN"); ++at)
+      trigger = !tokens.is(at, "EXECUTE");  // which has no body
+    const bool inside =
+        (trigger || atomic) && !(i > begin + 1 && tokens.is(i - 1, "END") && tokens[i - 2].kind == TokenKind::semicolon);
+    const bool in_rule =
+        depth > 0 && tokens.is(begin, "CREATE") && tokens.is(begin + (tokens.is(begin + 1, "OR") ? 3 : 1), "RULE");
     if ((inside || in_rule) && !end) continue;
     depth = 0, atomic = false;
     if (i > begin) out.push_back(tokens.cut(begin, i));
