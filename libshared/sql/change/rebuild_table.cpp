@@ -251,6 +251,8 @@ Result<std::optional<TableRebuild>> rebuild_for(std::string_view ddl, const Sche
                    .before = {},
                    .copy = {},
                    .after = {}};
+  for (const Column& column : table->columns)
+    if ((*change)->values.contains(column.id) || (*change)->generated.contains(column.id)) out.converted.insert(column.name);
   out.copy = copying(*table, out.name, (*change)->values);
   out.after = {"DROP TABLE main." + quote_name(table->name),
                "ALTER TABLE main." + quote_name(out.name) + " RENAME TO " + quote_name(table->name)};

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -14,13 +15,14 @@ namespace ddb::sql {
 
 /// Statements that make a table anew, in one transaction in which foreign keys are not looked at.
 struct TableRebuild {
-  uint64_t table = 0;               // the old one
-  std::string of;                   // its name
-  bool new_values = false;          // a column has others than before, which foreign keys have to fit
-  std::string name;                 // of the new one, until it takes the old one's
-  std::vector<std::string> before;  // what speaks of the old table goes, and the new one comes
-  std::string copy;                 // INSERT, of all rows
-  std::vector<std::string> after;   // the old table goes; its name, indexes, triggers and what spoke of it come back
+  uint64_t table = 0;                    // the old one
+  std::string of;                        // its name
+  bool new_values = false;               // a column has others than before, which foreign keys have to fit
+  std::string name;                      // of the new one, until it takes the old one's
+  std::vector<std::string> before;       // what speaks of the old table goes, and the new one comes
+  std::string copy;                      // INSERT, of all rows
+  std::vector<std::string> after;        // the old table goes; its name, indexes, triggers and what spoke of it come back
+  std::set<std::string> converted = {};  // the columns that had values before, and get others
 };
 
 /// For ALTER TABLE ... REBUILD (SV5), TYPE ... USING, SET and DROP EXPRESSION, of one column or several, DROP CONSTRAINT of a UNIQUE or PRIMARY KEY, and ADD COLUMN of a key, of a generated column

@@ -3,8 +3,11 @@
 #include <fmt/format.h>
 #include <sqlite3.h>
 
+#include <algorithm>
+
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/sqlite_error.hpp"
+#include "sql/schema/foreign_key.hpp"
 
 namespace ddb::sql {
 
@@ -62,8 +65,12 @@ Executed TableCopier::rebuild(const ParsedStatement& s) {
   const Draft::Mark mark = control_.definition_mark();
   // SQLite allows NULL in a primary key, and PostgreSQL does not.
   const bool adds_key = s.is(s.head.name.last, "REBUILD") && s.is(s.head.name.last + 1, "ADD");
+  const auto children = count_children(**table);  // under a key that is NOT VALID, some rows may be none
+  if (!children) return std::unexpected(children.error());
   auto done = copy(**table, adds_key && settings_.options.temporary_keys);
   if (done && (*table)->new_values) done = check_new_values(**table);
+  if (const auto now = done ? count_children(**table) : *children; !now) done = std::unexpected(now.error());
+  else if (*now < *children) done = refuse(SqlState::foreign_key_violation, "FOREIGN KEY constraint failed");
   std::vector<Successor> next = done ? successors(*before, *work_.schema()) : std::vector<Successor>{};
   // A DEFAULT may name anybody's sequence, which must not change hands.
   for (Successor& one : next)
@@ -94,6 +101,24 @@ SqlResult<void> TableCopier::copy(const TableRebuild& table, bool forbids_null_k
   for (const std::string& text : table.after)
     if (auto defined = executor_.schema_editor().define(text); !defined) return defined;
   return {};
+}
+
+/// The rows that find their parent by a converted column.
+SqlResult<uint64_t> TableCopier::count_children(const TableRebuild& table) {
+  if (!settings_.foreign_keys || table.converted.empty()) return 0;
+  const auto schema = txn_.present_schema();
+  uint64_t children = 0;
+  for (const ForeignKey& key : foreign_keys(*schema)) {
+    if (key.parent != schema->find_table(table.of) || key.mismatch) continue;
+    const auto is_converted = [&](size_t place) { return table.converted.contains(key.parent->columns[place].name); };
+    if (std::ranges::none_of(key.parent_columns, is_converted)) continue;
+    Delivery counter;
+    Executed ran;
+    privileges_.without_force([&] { ran = runner_.run({referring_rows(key, "")}, counter); });
+    if (!ran) return std::unexpected(ran.error());
+    children += counter.rows();
+  }
+  return children;
 }
 
 /// The table must be empty.

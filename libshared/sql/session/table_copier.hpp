@@ -23,6 +23,7 @@ class TableCopier : private SessionContext {
   SqlResult<std::string> definition_for_query(const ParsedStatement& s);
   SqlResult<void> fill(const std::string& insert, std::span<const Parameter> parameters = {});
   SqlResult<void> copy(const TableRebuild& table, bool forbids_null_keys);
+  SqlResult<uint64_t> count_children(const TableRebuild& table);
   SqlResult<void> forbid_null_keys(const std::string& name);
   SqlResult<void> check_new_values(const TableRebuild& table);
   Executed undo_on_failure(const ParsedStatement& s, Draft::Mark mark, const SqlResult<void>& done);
