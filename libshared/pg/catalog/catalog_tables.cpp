@@ -12,6 +12,7 @@
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/row_types.hpp"
+#include "pg/define/rule_text.hpp"
 #include "pg/depend/dependencies.hpp"
 #include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
@@ -24,6 +25,7 @@
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -56,6 +58,11 @@ Array shown_view_options(const Schema& schema, uint64_t id) {
   if (options.barrier) out.emplace_back(*options.barrier ? "security_barrier=true" : "security_barrier=false");
   if (!options.check_word().empty()) out.emplace_back(std::string{"check_option="}.append(options.check_word()));
   return out;
+}
+
+bool has_rules(const Schema& schema, const std::string& relation) {
+  return std::ranges::any_of(schema.triggers_of(relation),
+                             [](const sql::Trigger* one) { return one->identity.kind == sql::ObjectKind::rule; });
 }
 
 void pg_class(Rows& out, const Schema& schema) {
@@ -97,6 +104,7 @@ void pg_class(Rows& out, const Schema& schema) {
             {type_of_composite(table.name), heap, !indexes.empty(), checked.count(&table)});
     out.set("relhastriggers, relrowsecurity, relforcerowsecurity",
             {keyed.contains(&table) || sql::has_firing_triggers(schema, table.name), enabled, forced});
+    out.set("relhasrules", {has_rules(schema, table.name) || find_query(schema, table.name) != nullptr});
     if (const auto partition = Partition::find(schema, table.name))
       out.set("relispartition, relpartbound", {true, shown_bound(*partition)});
     if (PartitionKey::of(table)) out.set("relam, relkind, relhassubclass", {0, "p", !partitions_of(schema, table.name).empty()});
@@ -109,7 +117,7 @@ void pg_class(Rows& out, const Schema& schema) {
   for (const auto& [id, view] : schema.views) {
     if (!is_relation(view)) continue;
     add(oid_of(id), view.name, view.name, "v", sql::query_of(view).results.size());
-    out.set("reltype", {type_of_composite(view.name)});
+    out.set("reltype, relhasrules", {type_of_composite(view.name), true});
     set_rights(id);
   }
   for (const auto& [id, view] : schema.types)
@@ -264,6 +272,12 @@ int64_t relation_of(const Schema& schema, const sql::View& view) {
 void pg_rewrite(Rows& out, const Schema& schema) {
   for (const auto& [id, view] : schema.views)
     if (const int64_t made = relation_of(schema, view); made != 0) out.add({made + rule_oids, "_RETURN", made, "1", "O", true});
+  for (const auto& [id, rule] : schema.triggers) {
+    if (rule.identity.kind != sql::ObjectKind::rule) continue;
+    const std::string_view event = descriptor_of(rule).event;
+    const char* const type = event == "UPDATE" ? "2" : event == "INSERT" ? "3" : "4";
+    out.add({oid_of(id), rule.identity.name, relation_number(schema, rule.table), type, "O", define::is_instead(rule)});
+  }
 }
 
 /// A catalog's number, an object's there, and a column's or zero.

@@ -8,6 +8,7 @@
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/retranslation.hpp"
+#include "pg/define/rule_text.hpp"
 #include "pg/depend/change_planner.hpp"
 #include "pg/depend/earlier_definitions.hpp"
 #include "pg/translate/qualified_names.hpp"
@@ -41,6 +42,13 @@ void pg_views(Rows& out, const Schema& schema) {
     if (is_relation(view))
       out.add({view.identity.place(), owner_of(out.environment, schema, id),
                view_query(view, schema, out.environment.settings->zone())});
+}
+
+void pg_rules(Rows& out, const Schema& schema) {
+  for (const auto& [id, rule] : schema.triggers)
+    if (rule.identity.kind == sql::ObjectKind::rule)
+      out.add({place_of(schema, rule.table), rule.identity.name,
+               define::shown_rule(rule, schema, out.environment.settings->zone(), {"public"})});
 }
 
 void pg_matviews(Rows& out, const Schema& schema) {
@@ -174,6 +182,7 @@ void ddb_outdated_expressions(Rows& out, const Schema& schema) {
 const Catalogs system_views{
     {"pg_tables", pg_tables},
     {"pg_views", pg_views},
+    {"pg_rules", pg_rules},
     {"pg_matviews", pg_matviews},
     {"pg_indexes", pg_indexes},
     {"pg_sequences", pg_sequences, Catalog::changes},

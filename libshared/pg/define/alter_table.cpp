@@ -110,6 +110,21 @@ std::optional<Definition::Step> step_of_relation(const Text& text, const Node& c
       AccessCommand{.sql = fmt::format("ALTER TABLE {} OWNER TO {}", sql::quote_name(relation), said), .owner = owner}};
 }
 
+/// The places of the changes in the order in which they are made. As in PostgreSQL, a DEFAULT that goes need not fit a new type.
+std::vector<size_t> order_of_changes(const Node& changes) {
+  std::vector<size_t> order;
+  for (size_t i = 0; i < changes.size(); ++i) {
+    const Node& change = changes.at(i);
+    const auto retypes_it = [&](size_t other) {
+      return changes.at(other)["subtype"].text() == "AT_AlterColumnType" &&
+             changes.at(other)["name"].text() == change["name"].text();
+    };
+    const bool drops_default = change["subtype"].text() == "AT_ColumnDefault" && !change["def"];
+    order.insert(drops_default ? std::ranges::find_if(order, retypes_it) : order.end(), i);
+  }
+  return order;
+}
+
 }  // namespace
 
 TableChanges::TableChanges(const sql::Schema& schema, const std::string& name, bool if_exists)
@@ -370,7 +385,7 @@ Command alter_table(const Text& text, const Node& root) {
   };
   const std::vector<Part> parts =
       text.items(text.behind_name(relation.offset()) + (text.word(text.behind_name(relation.offset())) == ")" ? 1 : 0));
-  for (size_t i = 0; i < root["cmds"].size(); ++i) {
+  for (const size_t i : order_of_changes(root["cmds"])) {
     const Node& change = root["cmds"].at(i);
     const Part part = i < parts.size() ? parts[i] : Part{};
     if (skips_change(change, whole.object, text.schema())) continue;

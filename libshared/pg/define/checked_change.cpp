@@ -8,6 +8,8 @@
 #include "base/rule.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition_table.hpp"
+#include "pg/query/bind/changes.hpp"
+#include "pg/translate/expression_words.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/list_text.hpp"
 #include "pg/type/namespaces.hpp"
@@ -18,6 +20,7 @@
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/read/route.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/view_path.hpp"
@@ -81,6 +84,20 @@ void confine_skipping(const sql::ParsedStatement& s, const sql::UpsertClause& up
       s.tokens[upsert.action].offset, s.tokens[upsert.action].end(),
       fmt::format("UPDATE SET {0} = {0} WHERE CASE WHEN ({1} OR {2}) THEN 0{3}", column, qualified_condition(partition, alias),
                   qualified_condition(partition, "excluded"), else_outside(partition)));
+}
+
+/// Where DO UPDATE would need further rights, the bounds are checked on the given rows, if those are stored as they are.
+void confine_source(const sql::ParsedStatement& s, const sql::Schema& schema, const Partition& partition, sql::Edits& edits) {
+  const sql::DmlHead& head = s.head.dml;
+  const auto is_given = [&](const sql::Column* column) { return is_named(head.column_names, column->name); };
+  const sql::Table& root = *schema.find_table(partition.root);
+  if (head.source.empty() || !head.has_columns || !partition.defaults.empty() ||
+      queries::has_trigger_before_insert(schema, root) ||
+      !std::ranges::all_of(named_columns(partition.condition, root), is_given))
+    return;
+  edits.insert(s.tokens[head.source.first].offset, fmt::format("WITH pg_given({}) AS MATERIALIZED (", s.cut(head.columns)));
+  edits.insert(s.tokens[head.source.last - 1].end(),
+               fmt::format(") SELECT * FROM pg_given WHERE CASE WHEN {} THEN 1{}", partition.condition, else_outside(partition)));
 }
 
 /// SQLite knows no alias in RETURNING.
@@ -205,9 +222,11 @@ void turn_to_root(const sql::ParsedStatement& s, const sql::Schema& schema, cons
     edits.insert(has_path ? s.tokens[head.target.last].offset : name_end, " AS " + sql::quote_name(alias) + " ");
   if (s.head.kind == sql::StatementKind::insert) complete_columns(s, table, partition, edits);
   if (!head.returning.empty()) name_parent_in_returning(s, partition, edits);
-  for (const sql::UpsertClause& upsert : sql::upsert_clauses(s, head)) {
+  const std::vector<sql::UpsertClause> upserts = sql::upsert_clauses(s, head);
+  for (const sql::UpsertClause& upsert : upserts) {
     if (!upsert.set.empty()) confine_upsert(s, upsert, partition, alias, edits);
     else if (lends_update(schema, partition)) confine_skipping(s, upsert, schema, partition, alias, edits);
+    else if (upserts.size() == 1) confine_source(s, schema, partition, edits);
     if (upsert.key_terms.empty()) continue;
     // SQLite finds a partial index by its whole condition, and passes over one that the index lacks.
     const std::string condition = arbiter_condition(s, upsert, schema, partition);
@@ -223,6 +242,13 @@ void turn_to_root(const sql::ParsedStatement& s, const sql::Schema& schema, cons
 SqlResult<std::optional<CheckedChange>> checked_change(std::string_view sql, const sql::Schema& schema,
                                                        const sql::ViewPaths* given) {
   const sql::ParsedStatement s = sql::parse_statement(sql);
+  if (s.head.kind == sql::StatementKind::explain && s.head.explained < s.tokens.size()) {
+    const auto route = sql::find_route(s);
+    const size_t begin = route ? sql.size() - route->sql.size() : s.tokens[s.head.explained].offset;
+    auto inner = checked_change(sql.substr(begin), schema, given);
+    if (inner && *inner) (*inner)->sql.insert(0, sql.substr(0, begin)), (*inner)->is_explained = true;
+    return inner;
+  }
   const sql::DmlHead& head = s.head.dml;
   const sql::Table* const table = schema.find_table(head.table);
   if (table == nullptr) return std::nullopt;

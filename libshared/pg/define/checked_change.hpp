@@ -20,9 +20,11 @@ struct CheckedChange {
   uint64_t partition = 0;     // the id of the one that the client has named; zero: none
   bool ignores_keys = false;  // as that partition does
   std::shared_ptr<const sql::ViewPaths> view_paths = {};
+  bool is_explained = false;  // so its rows are a plan, and lack the extra column
 };
 
-/// Of an INSERT, UPDATE or DELETE in SQLite's words. nullopt: it needs no check. `schema`: with partitions as tables.
+/// Of an INSERT, UPDATE or DELETE in SQLite's words, or its EXPLAIN.
+/// nullopt: it needs no check. `schema`: with partitions as tables.
 SqlResult<std::optional<CheckedChange>> checked_change(std::string_view sql, const sql::Schema& schema,
                                                        const sql::ViewPaths* given = nullptr);
 

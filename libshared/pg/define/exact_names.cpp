@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "pg/define/materialized.hpp"
+#include "pg/define/names.hpp"
 #include "pg/define/refusals.hpp"
 #include "pg/define/targets.hpp"
 #include "pg/parse/source_text.hpp"
@@ -15,6 +16,7 @@
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
 #include "sql/access/scopes.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -141,13 +143,15 @@ class ExactNames {
   void check_assigned(const Node& change) const {
     const Node& relation = change.peek("relation");
     const NameResolver names{reading_.schema, reading_.path};
-    const sql::Table* const table =
-        reading_.schema.find_table(names.relation(schema_in(relation), relation.peek("relname").text()));
+    const std::string stored = names.relation(schema_in(relation), relation.peek("relname").text());
+    std::vector<std::string> columns;
+    if (const sql::Table* const table = reading_.schema.find_table(stored))
+      std::ranges::transform(table->columns, std::back_inserter(columns), &sql::Column::name);
+    else if (const sql::View* const view = reading_.schema.find_view(stored)) columns = sql::query_of(*view).column_names();
     for (const Node& target : change.peek(change.is("InsertStmt") ? "cols" : "targetList")) {
       const std::string_view name = target.peek("name").text();
-      const sql::Column* const column = table == nullptr ? nullptr : table->find_column(name);
-      if (column != nullptr && column->name != name && !allows(sql::Leniency::column_case))
-        define::stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", name, table->name), target.offset());
+      if (is_named(columns, name) && std::ranges::count(columns, name) == 0 && !allows(sql::Leniency::column_case))
+        define::stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", name, stored), target.offset());
     }
   }
 

@@ -27,6 +27,7 @@ class RuleReader {
              .event = std::string{root["event"].text().substr(std::string_view{"CMD_"}.size())},
              .condition = {},
              .statements = {},
+             .actions = {},
              .instead = bool{root["instead"]},
              .replaces = bool{root["replace"]}} {
     if (const sql::Table* const table = reading.schema.find_table(relation))
@@ -67,6 +68,7 @@ class RuleReader {
   }
 
   void add_action(const Node& action, Extent part) {
+    out_.actions.push_back(edits_.apply(part.begin, part.end));
     if (action.is("NotifyStmt"))
       return out_.statements.push_back(fmt::format("SELECT pg_notify({}, {})", sql::quote_text(action["conditionname"].text()),
                                                    sql::quote_text(action["payload"].text())));

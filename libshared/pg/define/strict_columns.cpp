@@ -6,6 +6,7 @@
 
 #include "pg/define/refusals.hpp"
 #include "pg/type/types.hpp"
+#include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/sequence_text.hpp"
 
 namespace ddb::pg::define {
@@ -50,7 +51,9 @@ void check_column_change(const sql::Table& table, const Node& change) {
     refuse_column("42611", "is generated, and takes no USING");
   if (kind != "AT_AddIdentity") return;
   check_identity_type(column->type);
-  if (!column->default_sql.empty() && column->id != table.rowid_alias) refuse_column("55000", "already has a default value");
+  const bool has_default =
+      !column->default_sql.empty() && sql::DefaultLiteral::decode(column->default_sql).kind != sql::DefaultLiteral::Kind::null;
+  if (has_default && column->id != table.rowid_alias) refuse_column("55000", "already has a default value");
 }
 
 }  // namespace ddb::pg::define

@@ -212,10 +212,11 @@ class ElementWriter {
     const bool as_in_sqlite = column.spelled == "integer" && column.clause("DEFAULT") == nullptr;
     const bool is_dialect = strict_ || !column.rest.empty();  // such as AUTOINCREMENT
     const bool numbered = serial || identity != nullptr;
-    // SQLite numbers a temporary table by its greatest key, and so reuses numbers.
+    // SQLite numbers a temporary table itself, and always goes on above explicit keys.
     const bool draws = is_temporary() && strictness.forbids(sql::Leniency::explicit_key);
     const bool counts =
         numbers_rows && (numbered ? !draws : as_in_sqlite && (is_dialect || strictness.allows(sql::Leniency::integer_key)));
+    if (counts && numbered && is_temporary() && column.rest.empty()) keeps_numbers_ = true;
     std::string sequence = options.name;
     if (sequence.empty() && numbered && !is_temporary()) sequence = strict_sequence_name(column.name);
     if (sequence.empty()) sequence = serial && !counts ? serial_sequence_name(column.name) : identity_sequence_name(column.name);
@@ -321,7 +322,8 @@ class ElementWriter {
       if (column == nullptr || !alters())
         out_.notices.push_back(
             fmt::format("CREATE TABLE / PRIMARY KEY will create implicit index \"{0}_pkey\" for table \"{0}\"", table_.name));
-      return in_table("PRIMARY KEY");
+      if (!keeps_numbers_) return in_table("PRIMARY KEY");
+      return name + (column != nullptr ? "PRIMARY KEY AUTOINCREMENT" : "PRIMARY KEY (" + name_list(columns) + " AUTOINCREMENT)");
     }
     const bool equal_nulls = bool{node["nulls_not_distinct"]};
     if (equal_nulls && (continues || clause.deferrable || clause.deferred))
@@ -477,6 +479,7 @@ class ElementWriter {
   std::vector<std::string> key_;       // the columns of a PRIMARY KEY of the table
   std::vector<std::string> not_null_;  // the new columns that say so
   std::string key_column_;             // that says PRIMARY KEY itself
+  bool keeps_numbers_ = false;         // a temporary table's serial key, which would else be one above the greatest that is left
   bool has_generated_key_ = false;     // which is stored as a UNIQUE constraint
   Elements out_;
 };

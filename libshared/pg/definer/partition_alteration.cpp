@@ -84,6 +84,8 @@ void PartitionAlteration::act(const sql::Schema& before, const Partition& partit
     case TableChange::set_not_null:
       return altered_column(table, change.name).not_null ? void() : set_not_null(partition, change.name);
     case TableChange::drop_not_null:
+      if (sql::identity_of(altered_column(table, change.name)) != sql::Identity::none)
+        stop("42601", fmt::format(R"(column "{}" of relation "{}" is an identity column)", change.name, partition.name));
       if (altered_column(*before.find_table(parent_of(before, partition)), change.name).not_null)
         stop("42P16", "column \"" + change.name + "\" is marked NOT NULL in parent table");
       return follow(before, action);

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "pg/define/names.hpp"
+#include "pg/definer/relation_values.hpp"
 #include "pg/depend/policy_meanings.hpp"
 #include "pg/depend/reprinter.hpp"
 #include "pg/translate/view_source.hpp"
@@ -24,6 +25,11 @@ PlannedChange::PlannedChange(const Definer& base, const std::vector<depend::Chan
   renames_view_ = std::ranges::any_of(plan_.changes, [&](const depend::Change& change) {
     return change.verb == depend::Change::Verb::rename && stored->find_object(change.object) != nullptr;
   });
+  for (const depend::Change& change : changes) {
+    const bool renames = change.verb == depend::Change::Verb::rename && change.kind == sql::Reference::Kind::object;
+    const bool is_relation = all->find_table(change.object) != nullptr || all->find_view(change.object) != nullptr;
+    if (renames && is_relation && RelationValues{*this}.exist()) renamed_.push_back(change);
+  }
   if (planned && (is_idle() || adds_overload_)) return;  // the statement itself is judged
   for (const depend::Change& change : changes) {
     if (const sql::SchemaObject* const view = stored->find_object(change.object)) check_owner(*view);
@@ -45,7 +51,8 @@ Reading PlannedChange::reading_of(const sql::Schema& schema) {
 void PlannedChange::run(const std::function<void()>& change, const std::function<void()>& convert) {
   if (is_idle()) return change ? change() : void();
   begin();
-  const depend::PolicyMeanings meanings{plan_, reading_of(*with_temporaries())};
+  const auto before = with_temporaries();
+  const depend::PolicyMeanings meanings{plan_, reading_of(*before)};
   drop_dependents();
   if (change) set_views_aside(), change();
   const auto changed = schema();
@@ -59,7 +66,10 @@ void PlannedChange::run(const std::function<void()>& change, const std::function
   if (convert) convert();
   restate(texts.tightened);
   for (const auto& rebuild : texts.rebuilds) run_on(rebuild.table, rebuild.after);
-  meanings.check(reading_of(*with_temporaries()));
+  const auto after = with_temporaries();
+  meanings.check(reading_of(*after));
+  for (const depend::Change& one : renamed_)
+    RelationValues{*this}.rename(place_of(*before, one.object), place_of(*after, one.new_name));
 }
 
 void PlannedChange::run(const std::vector<std::string>& statements, bool alone) {

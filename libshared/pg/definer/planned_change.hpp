@@ -16,7 +16,7 @@ class PlannedChange : Definer {
   PlannedChange(const Definer& base, const std::vector<depend::Change>& changes);
 
   /// There is nothing to do besides the change itself, which needs no transaction then.
-  bool is_idle() const { return plan_.steps.empty() && !renames_view_; }
+  bool is_idle() const { return plan_.steps.empty() && !renames_view_ && renamed_.empty(); }
   /// Drops dependents, calls `change` to change tables, prints the others again, and calls `convert` before any is rebuilt. Objects that are
   /// stored as views are renamed here. Begins the implicit transaction unless it is idle.
   void run(const std::function<void()>& change = {}, const std::function<void()>& convert = {});
@@ -31,7 +31,8 @@ class PlannedChange : Definer {
 
   depend::ChangePlan plan_;
   bool renames_view_ = false;
-  bool adds_overload_ = false;  // then the routines that the changes name stay as they are, and may have other owners
+  std::vector<depend::Change> renamed_;  // of relations, if a column may have their names
+  bool adds_overload_ = false;           // then the routines that the changes name stay as they are, and may have other owners
 };
 
 }  // namespace ddb::pg

@@ -305,6 +305,8 @@ std::string RelationDefiner::truncate(const TruncateCommand& command) {
     const sql::Table* const table = Partition::find(*all, name) ? nullptr : all->find_table(name);
     for (const std::string& own : partition_sequences(*seen, name))
       restart(sql::quote_name(own), *sql::Sequence::of(*seen->find_table(own)));
+    if (table != nullptr && table->id >= temporary_ids && table->autoincrement)
+      statements.push_back("DELETE FROM temp.sqlite_sequence WHERE name = " + sql::quote_text(table->name));
     for (const sql::Column& column : table == nullptr ? std::vector<sql::Column>{} : table->columns) {
       const bool key = column.id == table->rowid_alias && table->id < temporary_ids;
       const std::string sequence = key ? sql::quote_name(sql::key_sequence_name(*schema, *table)) : sql::drawn_by(column);

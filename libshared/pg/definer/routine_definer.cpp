@@ -9,6 +9,7 @@
 #include "pg/define/names.hpp"
 #include "pg/define/partition_table.hpp"
 #include "pg/define/read_definition.hpp"
+#include "pg/define/rule_text.hpp"
 #include "pg/definer/planned_change.hpp"
 #include "pg/depend/mentions.hpp"
 #include "pg/parse/block.hpp"
@@ -146,10 +147,6 @@ void check_columns(const TriggerCommand& command, const sql::Table& table) {
   }
   for (const std::string& column : command.columns)
     if (table.find_column(column) == nullptr) absent(column);
-}
-
-std::string stored_rule(std::string_view name, std::string_view table) {
-  return "rule " + std::string{name} + " on " + std::string{table};
 }
 
 bool has_trigger_in_other_case(const sql::Schema& schema, const std::string& name) {
@@ -360,27 +357,17 @@ std::string RoutineDefiner::define_routine(const DropTriggerCommand& command, bo
   return "DROP TRIGGER";
 }
 
-/// Each row that the event is about has the rule's statements run, with what it has as NEW and OLD.
 std::string RoutineDefiner::define_routine(const RuleCommand& command, bool alone) {
   const auto schema = with_temporaries();
   const sql::Table* const table = schema->find_table(command.table);
   const bool view = table != nullptr ? schema->temporary_views.contains(table->id) : schema->find_view(command.table) != nullptr;
   if (table == nullptr && !view) stop("42P01", is_missing("relation", command.table));
   if (view && !command.instead) stop("0A000", "a rule of a view has to say DO INSTEAD");
-  const std::string name = sql::quote_name(stored_rule(command.name, command.table));
-  const bool temporary = table != nullptr && table->id >= temporary_ids;
-  const char* const timing = view ? "INSTEAD OF " : command.instead ? "BEFORE " : "AFTER ";
-  std::string text = std::string{temporary ? "CREATE TEMP TRIGGER " : "CREATE TRIGGER "} + name + " " + timing + command.event +
-                     " ON " + sql::quote_name(command.table) + (command.condition.empty() ? "" : " WHEN " + command.condition) +
-                     " BEGIN";
-  for (const std::string& one : command.statements) text += " " + one + ";";
-  if (command.instead && !view) text += " SELECT RAISE(IGNORE);";
-  else if (command.statements.empty()) text += " SELECT 1;";
-  std::vector statements{
-      must(trigger_in_sqlite({text += " END", *schema, state().settings.zone(), schemas().search_path(*schema)}))};
+  const std::string name = define::stored_rule(command.name, command.table);
+  std::vector statements{define::rule_trigger(command, {"", *schema, state().settings.zone(), schemas().search_path(*schema)})};
   stating(statements.front(), {sql::ObjectKind::rule, "", command.name});
-  if (command.replaces && !has_trigger_in_other_case(*schema, stored_rule(command.name, command.table)))
-    statements.insert(statements.begin(), "DROP TRIGGER IF EXISTS " + name);
+  if (command.replaces && !has_trigger_in_other_case(*schema, name))
+    statements.insert(statements.begin(), "DROP TRIGGER IF EXISTS " + sql::quote_name(name));
   const auto done = define::caught([&] { run_together(statements, alone); });
   if (!done && done.error().sqlstate == SqlState::duplicate_table)
     stop("42710", exists_already("rule \"" + command.name + "\" for relation", command.table));
@@ -388,7 +375,7 @@ std::string RoutineDefiner::define_routine(const RuleCommand& command, bool alon
 }
 
 std::string RoutineDefiner::define_routine(const DropRuleCommand& command, bool alone) {
-  const std::string trigger = stored_rule(command.name, command.table);
+  const std::string trigger = define::stored_rule(command.name, command.table);
   if (!has_trigger_in_other_case(*schema(), trigger)) {
     const auto dropped = define::caught([&] { run_together({"DROP TRIGGER " + sql::quote_name(trigger)}, alone); });
     if (dropped) return "DROP RULE";

@@ -178,7 +178,8 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
         rows, options);
   }
   const bool changes = changes_rows(statement);
-  const auto of_caller = changes && connection_->is_running() ? std::optional{switches_.told()} : std::nullopt;
+  const bool explains = statement.kind == StatementKind::explain;
+  const auto of_caller = (changes || explains) && connection_->is_running() ? std::optional{switches_.told()} : std::nullopt;
   auto ready = planner_.add_functions_for(statement);
   const bool locks = statement.locks() && (statement.written.view_locks.empty() || !state_.settings.parsed().read_only);
   if (ready && locks) ready = statement.may_lock(connection_.session());  // it may be a part of another
@@ -189,6 +190,7 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
   if (!ready) return std::unexpected(ready.error());
   options.locks = locks ? statement.written.lock_mode : env::LockMode::none;
   options.effects = statement.written.effects;
+  options.gives_keys = statement.written.gives_keys;
   connection_->only_under(state_.locks.lease());
   transaction_.note_statement();
   auto result = [&]() -> SqlResult<sql::StatementResult> {
@@ -200,9 +202,10 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
         return std::unexpected(started.error());
       return sql::StatementResult{.kind = statement.kind, .tag = "SELECT", .rows = rows.sent()};
     }
-    if (!statement.written.shows_plan) return connection_->execute(statement.sql(), parameters, rows, options);
+    if (!explains) return connection_->execute(statement.sql(), parameters, rows, options);
+    if (!statement.written.shows_plan) return execute_change(statement.sql(), parameters, rows, options);
     PlanLines lines{rows};
-    return connection_->execute(statement.sql(), parameters, lines, options);
+    return execute_change(statement.sql(), parameters, lines, options);
   }();
   if (!result) result.error() = told(statement, std::move(result.error()));
   if (auto restored = of_caller ? switches_.tell_session(*of_caller) : SqlResult<void>{}; !restored && result)
@@ -228,12 +231,13 @@ SqlError Executor::told(const Statement& statement, SqlError error) {
 }
 
 SqlResult<sql::StatementResult> Executor::execute_change(const std::string& sql, std::span<const sql::Parameter> parameters,
-                                                         Receiver& rows, sql::StatementOptions options, bool may_upsert) {
+                                                         sql::RowSink& rows, sql::StatementOptions options, bool may_upsert) {
   const auto checked = planner_.with_checks(sql, may_upsert, options.view_paths.get());
   if (!checked) return std::unexpected(checked.error());
   if (!*checked) return connection_->execute(sql, parameters, rows, options);
   WithoutLastColumn shown{rows};
   options.partition = (*checked)->partition;
+  options.skips_rules |= options.partition != 0;  // it runs on the root, whose rules are not the partition's
   options.view_paths = (*checked)->view_paths;
   if ((*checked)->ignores_keys && !switches_.told().of_keys) {
     const auto grants = schemas_.with_temporaries()->access;
@@ -241,7 +245,7 @@ SqlResult<sql::StatementResult> Executor::execute_change(const std::string& sql,
         switches_.tell_session({.of_keys = true, .by = grants ? grants->owner_of(options.partition) : sql::everybody});
     if (!waived) return std::unexpected(waived.error());
   }
-  auto done = connection_->execute((*checked)->sql, parameters, shown, options);
+  auto done = connection_->execute((*checked)->sql, parameters, (*checked)->is_explained ? rows : shown, options);
   if (!done) done.error().position.reset();
   return done;
 }

@@ -356,7 +356,7 @@ SqlResult<sql::Session::Description> Planner::describe_sql(const std::string& sq
   if (!checked) return std::unexpected(checked.error());
   auto described =
       connection_->describe_through(*checked ? (*checked)->sql : sql, *checked ? (*checked)->view_paths.get() : paths);
-  if (*checked && described) described->columns.pop_back();
+  if (*checked && !(*checked)->is_explained && described) described->columns.pop_back();
   if (*checked && !described) described.error().position.reset();
   return described;
 }

@@ -14,10 +14,12 @@
 #include "pg/catalog/values.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/partition_key.hpp"
+#include "pg/define/rule_text.hpp"
 #include "pg/define/shown_routine.hpp"
 #include "pg/function/aggregate.hpp"
 #include "pg/function/kernels.hpp"
 #include "pg/parse/layout.hpp"
+#include "pg/query/bind/context.hpp"
 #include "pg/query/tree/missing_names.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/table_functions.hpp"
@@ -355,13 +357,26 @@ std::optional<std::string> view_definition(const Call& call, int64_t number) {
   const sql::View* const query = name ? find_query(*schema, *name) : nullptr;
   return query != nullptr ? std::optional{shown(*query)} : std::nullopt;
 }
-/// pg_rewrite lists only the rules that make views.
 void rule_definition(const Call& call, int64_t rule, bool pretty) {
   const auto schema = call.schema();
+  for (const auto& [id, one] : schema->triggers)
+    if (oid_of(id) == rule && one.identity.kind == sql::ObjectKind::rule)
+      return call.give(define::shown_rule(one, *schema, call.zone(), search_path(call)));
   const auto name = relation_name(*schema, rule - catalog::rule_oids);
   if (const auto query = name ? view_definition(call, rule - catalog::rule_oids) : std::nullopt)
     call.give(fmt::format("CREATE RULE \"_RETURN\" AS\n    ON SELECT TO {} DO INSTEAD {}",
                           shown_place(place_of(*schema, *name), !pretty || !is_in_path(call, *schema, *name)), *query));
+}
+std::vector<std::string> path_of_relations(const Call& call) {
+  const Environment& session = call.environment();
+  const auto schema = call.schema();
+  return usable_part(path_with_temporaries(session.settings->get("search_path").value_or("public"), session.user, *schema),
+                     session, *schema);
+}
+std::string stored_sequence_name(const Call& call, const std::string& name) {
+  const auto schema = call.schema();
+  const std::vector<std::string> path = path_of_relations(call);
+  return queries::Context{.schema = *schema, .path = path}.stored_text(name);
 }
 /// By a name that may have its schema, or else is looked for.
 std::optional<int64_t> find_relation(const Call& call, std::string_view name) {
@@ -370,16 +385,13 @@ std::optional<int64_t> find_relation(const Call& call, std::string_view name) {
   if (!rest.empty()) return relation_number(*schema, name);  // SQLite's clients do not quote
   if (space == "pg_catalog") return relation_number(*schema, own);
   if (!space.empty()) return relation_number(*schema, NameResolver{*schema, std::nullopt}.relation(space, own));
-  const Environment& session = call.environment();
-  for (const std::string& one :
-       usable_part(path_with_temporaries(session.settings->get("search_path").value_or("public"), session.user, *schema), session,
-                   *schema))
+  for (const std::string& one : path_of_relations(call))
     if (const auto found =
             one == "pg_catalog" ? std::nullopt : relation_number(*schema, sql::stored_name_of(*schema, {one, own})))
       return found;
   const auto found = relation_number(*schema, own);
   const bool is_outside_path = found && place_of(*schema, own).name == own && find_system_relation(own) == nullptr;
-  return is_outside_path && !session.settings->strictness().allows(sql::Leniency::inexact_name) ? std::nullopt : found;
+  return is_outside_path && !call.environment().settings->strictness().allows(sql::Leniency::inexact_name) ? std::nullopt : found;
 }
 std::optional<std::string> shown_relation(const Call& call, int64_t number) {
   const auto schema = call.schema();
@@ -515,6 +527,14 @@ void raise_error(const Call& call) { call.fail(SqlState::parse(call.bytes(1), Sq
 std::string vector(const std::string& text) { return text.starts_with('{') ? joined_texts(array_of(text), " ") : text; }
 std::string relation_words(const Call& call, const std::string& text) {
   return shown_relation(call, call.integer(0)).value_or(text == "0" ? "-" : text);
+}
+/// What a column of the type regclass stores.
+std::string stored_relation_words(const Call& call, const std::string& text) {
+  const auto schema = call.schema();
+  const auto name = relation_name(*schema, call.integer(0));
+  if (!name) return text;
+  const Place place = place_of(*schema, *name);
+  return shown_place(place, place.schema != "public");
 }
 void serial_sequence(const Call& call, const std::string& name) {
   const auto schema = call.schema();
@@ -756,6 +776,8 @@ constinit const FunctionList of_the_session{
     Function{"pg_object_numbers", 2, strict<object_numbers>}.steadily(),
     Function{"pg_object_names", 2, strict<object_names>}.steadily(),
     Function{"pg_relation", 1, strict<relation_words>}.steadily(),
+    Function{"pg_sequence_name", 1, strict<stored_sequence_name>}.steadily(),
+    Function{"pg_relation_name", 1, strict<stored_relation_words>}.steadily(),
     Function{"pg_type_words", 1, strict<words_of_type>}.steadily(),
     Function{"pg_regtype", 1, entry<regtype>}.steadily(),
     Function{"to_regclass", entry<find_relation>}.steadily(),

@@ -121,6 +121,7 @@ SqlResult<void> CopyIn::begin(const Statement& statement, const CopyCommand& com
   for (const sql::Column* column : *columns) {
     const bool is_key = column->id == table->rowid_alias;
     if (is_key && !may_be_filled) copy_->serial_key = copy_->filled.size();
+    if (is_key && may_be_filled) copy_->gives_keys = state_.settings.strictness().forbids(sql::Leniency::null_key);
     copy_->filled.push_back(!is_key && !may_be_filled && column->not_null && column->default_sql.empty());
   }
   copy_->has_triggers =
@@ -224,7 +225,8 @@ SqlResult<void> CopyIn::insert_copied(bool is_last) {
   NoRows none;
   if (copy.insert.empty() || copy.waiting != copy.batch_rows)
     copy.insert = insert_text(copy.command.table, copy.columns, copy.waiting);
-  auto inserted = executor_.execute_change(copy.insert, copy.values, none, {.next_part = next, .skips_rules = true});
+  auto inserted = executor_.execute_change(copy.insert, copy.values, none,
+                                           {.next_part = next, .skips_rules = true, .gives_keys = copy.gives_keys});
   if (!inserted) {
     inserted.error().position.reset();
     errors_.blame(copy.command.table);

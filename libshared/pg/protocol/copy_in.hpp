@@ -64,6 +64,7 @@ class CopyIn : private CopyInUses {
     uint64_t rows = 0;                    // inserted
     uint64_t committed = 0;               // of them, with FREEZE
     bool commits = false;                 // no statement follows it in its transaction
+    bool gives_keys = false;              // for sql::StatementOptions
     bool has_triggers = false;            // the schema has some that call functions
   };
 

@@ -111,7 +111,8 @@ Written translated(const Node& node, size_t size, const Context& context) {
               .effects = statement_effects(effects_of(tree), survey),
               .stars = std::move(binder.stars),
               .is_call = node.is("CallStmt"),
-              .may_commit = node.is("CallStmt") && survey.bodies.may_commit};
+              .may_commit = node.is("CallStmt") && survey.bodies.may_commit,
+              .gives_keys = binder.keys.may_be_null && !binder.keys.has_default};
   if (!binder.view_paths.all.empty()) out.view_paths = std::make_shared<const sql::ViewPaths>(std::move(binder.view_paths));
   const bool has_columns = out.is_call ? !tree.from.empty() : !binder.merge;
   const size_t rows_max = context.variables != nullptr && !binder.merge ? context.variables->rows_max : 0;

@@ -44,6 +44,7 @@ struct Written {
   bool is_call = false;     // CALL: it has no rows if `columns` is empty
   bool may_commit = false;  // its procedure may end the transaction
   bool shows_plan = false;  // PostgreSQL's EXPLAIN, whose rows are lines of text
+  bool gives_keys = false;  // for sql::StatementOptions
   bool by_tree = true;      // else SQLite reads it as the client wrote it
 
   env::LockMode lock_mode = env::LockMode::none;  // the strongest of FOR UPDATE and its weaker forms

@@ -177,7 +177,8 @@ std::string shown_to(std::string_view definition, const sql::Schema& schema, con
   sql::Edits edits{definition};
   for (const std::string_view head : {"", "SELECT ", "ALTER TABLE public.t ADD "}) {
     const auto visit = [&](const Mention& one, size_t offset) {
-      if (offset < head.size() || one.node.member() == "relation") return;  // that of an index or a trigger keeps its schema
+      const bool keeps_schema = one.node.member() == "relation" && !one.space.empty();  // as that of an index or a trigger
+      if (offset < head.size() || keeps_schema) return;
       const size_t begin = offset - head.size();
       if (one.kind == Mention::Of::function) {
         if (const Place place = place_of(schema, one.name); one.space.empty() && place.name != one.name)  // a stored name

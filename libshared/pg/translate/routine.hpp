@@ -121,6 +121,7 @@ struct RuleCommand {
   std::string event;      // INSERT, UPDATE, DELETE
   std::string condition;  // of WHERE; empty: none
   std::vector<std::string> statements;
+  std::vector<std::string> actions;  // the same as the client has written them, with NOTIFY and RETURNING
   bool instead = false;
   bool replaces = false;
 };

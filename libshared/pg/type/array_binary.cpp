@@ -5,8 +5,8 @@
 #include "pg/type/array.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/cut.hpp"
-#include "pg/type/values.hpp"
 #include "pg/type/field.hpp"
+#include "pg/type/values.hpp"
 
 namespace ddb::pg {
 
@@ -55,7 +55,7 @@ SqlResult<void> take_member(Cut& in, uint32_t type, const BaseTypeOf& base, size
   if (!in.good()) return {};
   const auto value = is_composite(type)                      ? take_record(bytes, base, depth)
                      : type_of(type).element != oid::unknown ? take_array(bytes, type_of(type), base, depth)
-                     : type == oid::numeric && depth > 0     ? take_digits(bytes, Format::binary)
+                     : type == oid::numeric                  ? take_digits(bytes, Format::binary)
                                                              : take_value(bytes, type, Format::binary);
   if (!value) return std::unexpected(value.error());
   out.emplace_back(text_of_value(type, codec::to_view(*value)));

@@ -9,6 +9,7 @@
 #include "pg/type/types.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -45,9 +46,17 @@ std::vector<std::string> Extension::dropping_dependents(const sql::Schema& schem
   std::vector<std::string> out;
   if (name != "pg_trgm" && std::ranges::count(types(), name, &Type::name) == 0) return out;
   for (const auto& [id, table] : schema.tables) {
-    for (const sql::Column& column : table.columns) {
+    const auto is_own = [&](const sql::Column& column) {
       const uint32_t type = checked_type(column.type), element = type_of(type).element;
-      if (extension_of(element == oid::unknown ? type : element) == this)
+      return extension_of(element == oid::unknown ? type : element) == this;
+    };
+    const auto& parted = descriptor_of(table).partition_key;
+    if (parted && std::ranges::any_of(parted->columns, [&](const std::string& one) { return is_own(*table.find_column(one)); })) {
+      out.push_back(fmt::format("DROP TABLE {} CASCADE", shown_place(table.identity.place(), true)));  // as in PostgreSQL
+      continue;
+    }
+    for (const sql::Column& column : table.columns) {
+      if (is_own(column))
         out.push_back(fmt::format("ALTER TABLE {} DROP COLUMN {} CASCADE", shown_place(table.identity.place(), true),
                                   sql::quote_name(column.name)));
     }

@@ -123,9 +123,12 @@ std::string boxes_with_commas(std::string_view array) {
 std::string boxes_with_semicolons(std::string_view array) {
   std::string out;
   bool quoted = false;
+  char last = 0;
   for (const char c : array) {
+    const bool separates = c == ',' && !quoted && std::string_view{"\"}L"}.contains(last);  // it may be shown already
     if (c == '"') quoted = !quoted;
-    else out += c == ',' && !quoted ? ';' : c;
+    else out += separates ? ';' : c;
+    last = c;
   }
   return out;
 }

@@ -35,6 +35,7 @@ struct RunningStatement {
   StatementEffects effects = {};        // the same
   uint64_t partition = 0;               // the same
   std::string without_rules = {};       // the relation whose rules it skips; empty: none
+  std::string with_given_keys = {};     // the table for which StatementOptions::gives_keys holds; empty: none
   bool hides_views = false;             // its SQL has tables in place of the views that the client has named
   bool locks_found_rows = false;        // a change locks the rows that it finds by a scan (K5)
   bool keeps_changes = false;           // it has failed, and ON CONFLICT FAIL keeps what it had done

@@ -118,6 +118,7 @@ SqlResult<Outcome> Executor::plan_and_run(const Request& request, RowSink& sink,
   const env::LockMode locks = request.options.locks;
   stack_.statement().partition = request.options.partition;
   if (request.options.skips_rules) stack_.statement().without_rules = changed_relation(request);
+  if (request.options.gives_keys) stack_.statement().with_given_keys = changed_relation(request);
   tables.lock_several(stack_.statement().locks_found_rows);
   if (request.parsed != nullptr && request.parsed->head.kind == StatementKind::pragma)
     return stored_pragmas_.run(*request.parsed, locks != env::LockMode::none);

@@ -181,11 +181,24 @@ class RowByRow : private TriggerContext {
     if (!is_stored() || !plan_.triggers || !plan_.triggers->has_for_rows(Timing::before, Event::insert)) return {};
     if (auto same = check_table(); !same) return same;
     const Table& table = work_.schema()->tables.at(change_.table);
-    if (table.rowid_alias == 0 || !codec::is_null(row[table.position(table.rowid_alias)])) return {};
+    if (!lacks_key(table, row) || has_given_key()) return {};
     const auto drawn = work_.stages().draw_rowid(table.id);  // the trigger sees the row's number
     if (!drawn) return errors_.of_store(drawn.error());
     row[table.position(table.rowid_alias)] = *drawn;
     return {};
+  }
+
+  static bool lacks_key(const Table& table, const Values& row) {
+    return table.rowid_alias != 0 && codec::is_null(row[table.position(table.rowid_alias)]);
+  }
+  bool has_given_key() const { return is_stored() && same_name(stack_.statement().with_given_keys, change_.relation); }
+
+  SqlResult<void> check_given_key(const Values& row) {
+    if (!has_given_key()) return {};
+    if (auto same = check_table(); !same) return same;
+    const Table& table = work_.schema()->tables.at(change_.table);
+    if (!lacks_key(table, row)) return {};
+    return refuse(null_value_error(table.name, table.column(table.rowid_alias)->name));
   }
 
   /// A function may have changed the schema.
@@ -260,6 +273,7 @@ class RowByRow : private TriggerContext {
     const auto goes_on = fire(Event::insert, {}, row);
     if (!goes_on || !*goes_on) return goes_on ? SqlResult<void>{} : std::unexpected(goes_on.error());
     if (change_.target == Target::view) return return_only(row);
+    if (auto checked = check_given_key(row); !checked) return checked;
     const std::vector<size_t> places = all_places(!codec::is_null(row.back()));
     if (auto written = write(Event::insert, places, row, {}); !written) return written;
     Values conflict = std::exchange(stack_.frame().kept, {});

@@ -31,7 +31,7 @@ bool is_volatile_join(const BugSite& at) {
   const auto is_volatile_source = [&](const SyntaxNode& one) {
     if (one.is(NodeKind::subquery)) return one.parent->is(NodeKind::source) && varies(one.span);
     if (!one.is(NodeKind::table)) return false;
-    if (one.common_table != nullptr) return varies(one.common_table->span);
+    if (one.common_table != nullptr) return varies(one.common_table->parent->span);  // it may read the others
     const std::string name = at.s.name(one.token);
     const bool may_be_view = at.schema.find_view(name) != nullptr || (at.is_temporary && at.is_temporary(name));
     return may_be_view && effects_of(at.s, at.schema).volatility != Volatility::stable;

@@ -32,6 +32,8 @@ struct StatementOptions {
   bool fills_new_table = false;
   /// The change fires no rule of its own table or view, as COPY and TRUNCATE in PostgreSQL. Triggers fire.
   bool skips_rules = false;
+  /// An INSERT gives the serial key of a table with BEFORE triggers. A NULL there draws no number, and fails unless a trigger fills it.
+  bool gives_keys = false;
   /// Restricts a TRUNCATE to one phase, so that several tables can go through each together.
   TruncatePhase truncate_phase = TruncatePhase::all;
   /// What the caller's binder has found. The session adds what the SQL itself tells, with its policies (effects.hpp).

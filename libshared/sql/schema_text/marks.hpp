@@ -55,7 +55,7 @@ constexpr std::string_view view_source_begin = "/* query: ", view_binding_begin 
 constexpr std::string_view view_options_begin = "/* options: ";
 constexpr std::string_view definer_mark = "/* as owner */";
 constexpr std::string_view trigger_state_begin = "/* trigger ", view_timing_begin = "/* for the statement: ";
-constexpr std::string_view trigger_source_begin = "/* ";
+constexpr std::string_view trigger_source_begin = "/* ", rule_source_begin = "/* rule: ";
 
 // Of a table in FROM, or one that is changed. These are never stored.
 constexpr std::string_view view_path_begin = "/* through ";

@@ -75,10 +75,19 @@ std::string FunctionTrigger::encode() const {
   return out + "; END";
 }
 
+std::string RuleSource::added_to(std::string_view create) const {
+  std::vector texts{condition};
+  texts.insert(texts.end(), actions.begin(), actions.end());
+  const ParsedStatement s = parse_statement(create);
+  return std::string{create}.insert(s.tokens.at(s.tokens.size() - 2).end(), list_mark(rule_source_begin, texts));
+}
+
 TriggerDescriptor TriggerDescriptor::decode(std::string_view create) {
   const ParsedStatement s = parse_statement(create);
   TriggerDescriptor out{.function = decode_function(s), .note = decode_note(s)};
   out.marks = decode_trigger_marks(gap_behind(s, s.tokens.size() - 2));
+  if (const auto texts = list_in_mark(gap_behind(s, s.tokens.size() - 2), rule_source_begin); !texts.empty())
+    out.rule = {texts.front(), {texts.begin() + 1, texts.end()}};
   out.relation = out.marks.partition.empty() ? s.own_name(s.head.on_table) : out.marks.partition;
   out.is_around_view = !out.marks.view_timing.empty();
   const size_t on = find_word(s, {0, s.tokens.size()}, "ON");

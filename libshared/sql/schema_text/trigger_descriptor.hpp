@@ -32,6 +32,15 @@ struct FunctionTrigger {
   bool operator==(const FunctionTrigger&) const = default;
 };
 
+/// The parts of a rule in PostgreSQL's dialect, for catalogs and dumps. Renames leave them as they are.
+struct RuleSource {
+  std::string condition = {};  // empty: none
+  std::vector<std::string> actions = {};
+
+  /// Returns the rule's CREATE TRIGGER with these.
+  std::string added_to(std::string_view create) const;
+};
+
 /// When a trigger fires, as ALTER TABLE has set it.
 enum class TriggerState : uint8_t { origin, disabled, replica, always };
 constexpr bool fires_in(TriggerState state, bool as_replica) {
@@ -52,8 +61,9 @@ struct TriggerMarks {
 struct TriggerDescriptor {
   std::string_view event = {};  // INSERT, UPDATE, DELETE or TRUNCATE
   std::optional<FunctionTrigger> function =
-      {};                              // only if PostgreSQL's grammar takes its source: any body may begin with a comment
-  std::vector<std::string> note = {};  // the texts of a note; empty: it is none
+      {};                               // only if PostgreSQL's grammar takes its source: any body may begin with a comment
+  std::vector<std::string> note = {};   // the texts of a note; empty: it is none
+  std::optional<RuleSource> rule = {};  // releases before 0.6.0 kept none
   TriggerMarks marks = {};
   std::string relation = {};    // that it was created on
   bool is_around_view = false;  // it has TriggerMarks::view_timing, and so does not change the view

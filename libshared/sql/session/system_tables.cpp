@@ -48,6 +48,7 @@ std::optional<Executed> SystemTables::change(const ParsedStatement& s) {
   constexpr std::string_view prefix = "sqlite_";
   const std::string& table = s.head.dml.table;
   if (!same_name(std::string_view{table}.substr(0, prefix.size()), prefix)) return std::nullopt;
+  if (same_name(s.head.dml.schema, "temp") && same_name(table, "sqlite_sequence")) return std::nullopt;  // SQLite keeps that one
   if (auto may = privileges_.check_superuser("a change of SQLite's own tables"); !may) return std::unexpected(may.error());
   if (same_name(table, "sqlite_sequence")) return change_sequences(s);
   if (is_statistics_table(table)) return result_of(s);  // the planner has statistics of its own

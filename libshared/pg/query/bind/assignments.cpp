@@ -9,6 +9,7 @@
 #include "pg/query/bind/changed_relation.hpp"
 #include "pg/query/bind/conversions.hpp"
 #include "pg/query/bind/partial_values.hpp"
+#include "pg/query/bind/relation_columns.hpp"
 #include "pg/query/bind/results.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/type/namespaces.hpp"
@@ -65,6 +66,7 @@ const sql::Column& first_stored_column(const sql::Table& table) {
 
 Value value_for(Binder& binder, Value value, const sql::Table& table, const sql::Column& column) {
   const Kind kind = stored_kind(table, column);
+  if (holds_relations(column)) value = as_stored_relation(binder, std::move(value));
   // These can only be checked when the statement runs.
   const bool is_unchecked = value.type() == dynamic || (value.form == Form::parameter && is_array(kind.type));
   value = stored(binder, std::move(value), kind, column);

@@ -45,6 +45,10 @@ class Binder {
   int32_t held = 0;                          // calls of once() that are under way
   bool returns_inserted = false;             // it binds the RETURNING of an INSERT, which has xmax
   bool has_row_version = false;              // the statement reads the xmin of a table
+  struct {
+    bool may_be_null = false;  // a value for it, which a trigger may replace
+    bool has_default = false;  // a row says DEFAULT for it, which becomes NULL too
+  } keys;                      // the serial key of an INSERT, for Written::gives_keys
 
  protected:
   /// `size`: of the statement's text, in bytes.

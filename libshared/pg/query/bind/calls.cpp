@@ -86,11 +86,21 @@ Kind with_inner_fields(const sql::Schema& schema, Kind kind) {
   return kind;
 }
 
+bool takes_sequence(std::string_view function) { return function == "nextval" || function == "currval" || function == "setval"; }
+
+/// The functions of sequences know only stored names, so the search path is applied to a name when it has been computed.
+Value computed_sequence(Binder& binder, Value name) {
+  const Context& context = binder.context;
+  if (context.path.empty() || context.view || context.is_stored() || context.is_loose() || binder.in_definition) return name;
+  if (name.type() == oid::oid) name = convert(binder, std::move(name), regclass);
+  return call("pg_sequence_name", oid::text, {convert(binder, std::move(name), oid::text)});
+}
+
 /// Sequences and dictionaries are found by their names, so these casts are left out.
 bool casts_name(std::string_view function, const Node& argument) {
   const std::string_view type = argument["typeName"]["names"].back().text();
   if (type == "regdictionary") return function == "unaccent" || function == "ts_lexize";
-  return type == "regclass" && (function == "nextval" || function == "currval" || function == "setval");
+  return type == "regclass" && takes_sequence(function);
 }
 
 std::vector<Value> bind_by_position(Binder& binder, const Node& call, Scope& scope) {
@@ -213,6 +223,7 @@ std::vector<Value> bind_arguments(Binder& binder, const Node& call, Scope& scope
       value = called("json", value, dynamic);
   if (names_relation_first(name) && !out.empty() && out.front().form == Form::untyped)
     out.front() = text_constant(binder.context.stored_text(out.front().literal));
+  else if (takes_sequence(name) && !out.empty()) out.front() = computed_sequence(binder, std::move(out.front()));
   return out;
 }
 

@@ -172,15 +172,6 @@ UpdatableView updatable_view(Binder& binder, const sql::View& view, Change::Verb
            .error());
 }
 
-/// A change of a partition runs on its root, whose rules must not apply to it.
-void refuse_rules_of_root(const sql::Schema& schema, const sql::Table& table, Change::Verb verb) {
-  if (table.identity.kind != sql::ObjectKind::partition) return;
-  for (const sql::Trigger* const one : schema.triggers_of(sql::root_of(schema, table.name)))
-    if (one->identity.kind == sql::ObjectKind::rule && descriptor_of(*one).event == event_of(verb))
-      unsupported(fmt::format("{} on a partition of a table with rule \"{}\"", event_of(verb), one->identity.name),
-                  std::string_view::npos, "change the partitioned table, or replace the rule by a trigger");
-}
-
 Change::Policy policy_of(const Node& relation) {
   const auto* const mark =
       std::ranges::find(conflict_marks, relation[relation["catalogname"] ? "catalogname" : "schemaname"].text());
@@ -201,7 +192,6 @@ ChangedViews bind_changed_relation(Binder& binder, const Node& relation, Change&
   const sql::Table* const table = context.schema.find_table(own);
   if (table == nullptr && view == nullptr) stop("42P01", fmt::format("relation \"{}\" does not exist", own), relation.offset());
   UpdatableView found = view != nullptr ? updatable_view(binder, *view, change.verb) : changed_table(binder, *table);
-  refuse_rules_of_root(context.schema, *found.table, change.verb);
   change.table = found.table;
   change.target = change.table->name;
   if (own != name) found.rows.name = name;

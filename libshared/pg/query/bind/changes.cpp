@@ -46,8 +46,7 @@ bool is_overridden(const Node& insert, const sql::Column& column) {
 
 /// SQLite numbers a row whose INTEGER PRIMARY KEY is given as NULL. To PostgreSQL that is an error, unless a trigger may fill it.
 bool is_required_key(const Context& context, const sql::Table& table, const sql::Column& column) {
-  return column.id == table.rowid_alias && context.strictness.is_of_client() && !context.is_stored() &&
-         !has_trigger_before_insert(context.schema, table);
+  return column.id == table.rowid_alias && context.strictness.is_of_client() && !context.is_stored();
 }
 
 Value inserted_value(Binder& binder, const Node& insert, Value value, const sql::Table& table, const sql::Column& column) {
@@ -59,6 +58,7 @@ Value inserted_value(Binder& binder, const Node& insert, Value value, const sql:
   const sql::Strictness& strictness = binder.context.strictness;
   if (is_null ? strictness.allows(sql::Leniency::null_key) : !strictness.forbids(sql::Leniency::null_key))
     return watch_parameter(binder, sql::Leniency::null_key, value), value;
+  if (has_trigger_before_insert(binder.context.schema, table)) return binder.keys.may_be_null = true, value;
   const std::string message =
       fmt::format(R"(null value in column "{}" of relation "{}" violates not-null constraint)", column.name, table.identity.name);
   return call("coalesce", value.kind, {value, call("raise_error", dynamic, {message, "23502"})});
@@ -123,6 +123,7 @@ std::vector<Value> assembled_row(Binder& binder, const Node& insert, std::vector
   for (auto& [column, value] : row) {
     change.columns.push_back(column->name);
     if (const Value* const own = value.op == Op::column_default ? view_default(changed, *column) : nullptr) value = *own;
+    binder.keys.has_default |= value.op == Op::column_default && column->id == table.rowid_alias;
     out.push_back(value.op == Op::column_default ? default_for(table, *column, Change::Verb::insert, value.offset)
                                                  : inserted_value(binder, insert, std::move(value), table, *column));
   }
@@ -185,6 +186,7 @@ void bind_inserted_values(Binder& binder, const Node& insert, Change& change, co
     const sql::Column& column = *columns[place];
     if (const Value* const own = is_default(item) ? view_default(changed, column) : nullptr)
       return value_for(binder, *own, table, column);
+    binder.keys.has_default |= is_default(item) && column.id == table.rowid_alias;
     if (is_default(item)) return default_for(table, column, Change::Verb::insert, item.offset());
     return inserted_value(binder, insert, binder.expression(item, scope), table, column);
   };

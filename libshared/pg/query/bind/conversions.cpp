@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/text.hpp"
+#include "pg/query/bind/relation_columns.hpp"
 #include "pg/query/bind/resolutions.hpp"
 #include "pg/query/tree/constants.hpp"
 #include "pg/query/tree/functions.hpp"
@@ -235,6 +236,8 @@ Value convert(Binder& binder, Value value, uint32_t type) {
   const uint32_t from = value.type();
   if (from == type || (is_record(from) && type == oid::record)) return value;
   if (value.op == Op::null && value.form == Form::null) return value.kind = {.type = type}, value;
+  if ((type == regclass || type == oid::oid || is_integer(type)) && is_relation_column(binder, value))
+    return convert(binder, as_relation(value), type);
   if (type == dynamic || from == dynamic) return conversion(value, {.type = type});
   if (value.form == Form::untyped) return typed_literal(binder, std::move(value), type);
   if (from == oid::unknown)

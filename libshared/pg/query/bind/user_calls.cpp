@@ -69,10 +69,30 @@ std::optional<std::vector<std::vector<size_t>>> places_for(const Callee& callee,
   return places;
 }
 
-/// How well the arguments fit, by PostgreSQL's rules: higher is better.
+/// How well an argument fits without a cast, by PostgreSQL's rules: higher is better.
+std::optional<int> implicit_fit(uint32_t has, uint32_t wanted) {
+  constexpr int exact = 10'000, preferred = 100;
+  if (has == oid::unknown) return wanted == oid::text ? 6 : is_string(wanted) ? 4 : is_preferred(wanted) ? 2 : 0;
+  if (has == wanted) return exact;
+  if (is_implicit(has, wanted) || has == dynamic) return is_preferred(wanted) ? preferred : 0;
+  return std::nullopt;
+}
+
+/// The sum of those for all arguments.
+std::optional<int> fit_of(const Signature& built_in, std::span<const Value> given) {
+  if (built_in.takes.size() != given.size() || built_in.is_refused()) return std::nullopt;
+  int fit = 0;
+  for (size_t i = 0; i < given.size(); ++i) {
+    const auto one = implicit_fit(given[i].type(), built_in.takes[i]);
+    if (!one) return std::nullopt;
+    fit += *one;
+  }
+  return fit;
+}
+
 std::optional<int> fit_of(Binder& binder, const Callee& callee, const Node& call, std::span<const Value> given,
                           Polymorphs& polymorphs) {
-  constexpr int exact = 10'000, preferred = 100, loose = -1'000'000;
+  constexpr int loose = -1'000'000;
   const auto places = places_for(callee, call);
   if (!places) return std::nullopt;
   int fit = callee.variadic ? -1 : 0;
@@ -85,9 +105,7 @@ std::optional<int> fit_of(Binder& binder, const Callee& callee, const Node& call
     for (const size_t place : (*places)[i]) {
       const Value& value = given[place];
       const uint32_t has = value.type();
-      if (has == oid::unknown) {
-        fit += wanted.type == oid::text ? 6 : is_string(wanted.type) ? 4 : is_preferred(wanted.type) ? 2 : 0;
-      } else if (is_polymorphic(type)) {
+      if (has != oid::unknown && is_polymorphic(type)) {
         const bool of_array = is_polymorphic_array(type) && !spreads, of_range = type.ends_with("range");
         if (of_array   ? !is_array(has)
             : of_range ? !(type.ends_with("multirange") ? is_multirange(has) : is_range(has))
@@ -100,10 +118,8 @@ std::optional<int> fit_of(Binder& binder, const Callee& callee, const Node& call
         const auto shared = shared_type(element.type, own.type);
         if (!shared) return std::nullopt;
         if (*shared == own.type) element = {.type = own.type, .exact = own.type == oid::numeric, .fields = own.fields};
-      } else if (has == wanted.type) {
-        fit += exact;
-      } else if (is_implicit(has, wanted.type) || has == dynamic) {
-        fit += is_preferred(wanted.type) ? preferred : 0;
+      } else if (const auto implicit = implicit_fit(has, wanted.type)) {
+        fit += *implicit;
       } else if (is_assignable(has, wanted.type) || is_string(has)) {  // releases have cast these
         fit += loose;
       } else {
@@ -228,13 +244,12 @@ bool is_built_in_better(Binder& binder, std::string_view name, const Callee& cal
   const auto declared = [&](const Callee::Column& one) {
     return is_polymorphic(one.type) ? oid::unknown : declared_kind(binder, with_type_bound(binder.context.schema, one.type)).type;
   };
-  return fit < -1 || std::ranges::any_of(
-                         signatures_of(name),
-                         [&](const Signature& one) {
-                           return std::ranges::equal(one.takes, given, {}, {}, &Value::type) ||
-                                  (hides && one.takes.size() == given.size() &&
-                                   std::ranges::equal(one.takes, callee.arguments, {}, {}, declared));
-                         });
+  const auto is_better = [&](const Signature& one) {
+    const bool takes_the_same = std::ranges::equal(one.takes, callee.arguments, {}, {}, declared);
+    if (takes_the_same && one.takes.size() == given.size()) return hides;
+    return std::ranges::equal(one.takes, given, {}, {}, &Value::type) || (hides && fit_of(one, given) > std::max(fit, 0));
+  };
+  return fit < -1 || std::ranges::any_of(signatures_of(name), is_better);
 }
 
 /// nullopt: no function of a user's has this name, or one of PostgreSQL's fits better.

@@ -183,6 +183,8 @@ Value of_string(const Rewriter& rewriter, const Value& value, uint32_t type) {
   }
   if (type == oid::oid) return called("pg_int8", value, type);
   if (type == oid::record) unsupported("input of anonymous composite types", value.offset);
+  const bool is_literal = value.form == Form::untyped || value.form == Form::constant;  // which the binder has checked
+  if (type == jsonpath && !is_literal && !rewriter.context.is_stored()) return called("pg_as", value, type, {"jsonpath"});
   if (is_text(type) || type == jsonpath || type == oid::xml || type == oid::aclitem) return with_affinity(value, "text", type);
   return called(fmt::format("pg_{}", type_of(type).name), value, type);
 }

@@ -121,7 +121,7 @@ Value of_element(Value element, const Kind& kind) {
                        type == oid::timestamptz || type == oid::tid;
   if (is_read) element = called(fmt::format("pg_{}", type_of(type).name), element, type);
   if (type == oid::date || type == oid::timestamp) element = called("pg_ranked", element, type);
-  if (type == oid::money) element = called("pg_as", element, type, {"money"});
+  if (type == oid::money || type == oid::box_array) element = called("pg_as", element, type, {type_of(type).name});
   element.form = Form::computed, element.kind = kind;
   element.kind.nullable = true, element.kind.table = 0, element.kind.exact = kind.type == oid::numeric;
   if (kind.type == oid::bpchar) element.kind.modifier = -1;

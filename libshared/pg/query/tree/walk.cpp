@@ -114,10 +114,18 @@ bool same_clauses(const Clauses& a, const Clauses& b) {
          (!a.window || (frame(*a.window) == frame(*b.window) && same_directions(a.window->order, b.window->order)));
 }
 
+/// The cast that gives a parameter its type stays in the tree. Later uses of the parameter have that type, and need none.
+bool is_first_use_of(const Value& cast, const Value& parameter) {
+  return cast.op == Op::conversion && parameter.op == Op::parameter && cast.operands[0].op == Op::parameter &&
+         cast.operands[0].type() == oid::unknown && cast.operands[0].number == parameter.number &&
+         cast.type() == parameter.type() && cast.kind.modifier < 0 && cast.kind.collation.empty();
+}
+
 /// Compares two trees, and pairs the sources that they define.
 class Comparer {
  public:
   bool equal(const Value& a, const Value& b) {
+    if (a.op != b.op) return is_first_use_of(a, b) || is_first_use_of(b, a);
     const auto facts = [](const Value& x) { return std::tie(x.op, x.symbol, x.name, x.signature); };
     const auto type = [](const Value& x) { return std::tie(x.kind.type, x.kind.modifier, x.kind.collation); };
     if (facts(a) != facts(b) || partner(a.source) != b.source || a.operands.size() != b.operands.size()) return false;
@@ -202,7 +210,7 @@ Effects effects_of(const From& from) {
   return sum;
 }
 
-bool same(const Value& a, const Value& b) { return a.op == b.op && Comparer{}.equal(a, b); }
+bool same(const Value& a, const Value& b) { return Comparer{}.equal(a, b); }
 
 void walk(const Value& value, const Visitor& visitor) { Walker{visitor}(value); }
 

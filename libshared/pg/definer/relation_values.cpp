@@ -1,0 +1,42 @@
+#include "pg/definer/relation_values.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "pg/query/bind/relation_columns.hpp"
+#include "pg/type/namespaces.hpp"
+#include "sql/schema_text/default_text.hpp"
+
+namespace ddb::pg {
+
+bool RelationValues::exist() {
+  return std::ranges::any_of(with_temporaries()->tables, [](const auto& entry) {
+    return std::ranges::any_of(entry.second.columns, queries::holds_relations);
+  });
+}
+
+void RelationValues::rename(const Place& from, const Place& to) {
+  // COPY and DEFAULT store a name as it is written, so one in public may have its schema.
+  const std::string usual = shown_place(from, from.schema != "public"), qualified = shown_place(from, true);
+  const std::string now = sql::quote_text(shown_place(to, to.schema != "public"));
+  const auto schema = with_temporaries();
+  for (const auto& [id, table] : schema->tables) {
+    if (schema->views.contains(id) || schema->temporary_views.contains(id)) continue;
+    for (const sql::Column& column : table.columns) {
+      if (!queries::holds_relations(column) || column.generated != sql::Generated::no) continue;
+      const std::string relation = sql::quote_name(table.name), name = sql::quote_name(column.name);
+      const sql::DefaultLiteral value = sql::DefaultLiteral::decode(column.default_sql);
+      with_rights_on(table, [&] {
+        // SC15: the plus keeps an index out, because only a scan notices the rows that others add.
+        move_rows(fmt::format("UPDATE {0} SET {1} = {2} WHERE +{1} IN ({3}, {4})", relation, name, now, sql::quote_text(usual),
+                              sql::quote_text(qualified)),
+                  false);
+        if (value.text == usual || value.text == qualified)
+          execute_own(fmt::format("ALTER TABLE {} ALTER COLUMN {} SET DEFAULT {}", relation, name, now));
+      });
+    }
+  }
+}
+
+}  // namespace ddb::pg

@@ -1,0 +1,20 @@
+// Columns of the type regclass. They store names, because a dump, a restore and a rewrite all give a relation another number.
+// ../../definer/relation_values.hpp has these names follow a rename.
+#pragma once
+
+#include "pg/query/bind/binder.hpp"
+
+namespace ddb::pg::queries {
+
+bool holds_relations(const sql::Column& column);
+
+/// Whether the value is such a column, in a statement or a view.
+bool is_relation_column(const Binder& binder, const Value& value);
+
+/// Returns the regclass that such a column stands for. The name of a dropped relation stays, and so equals no number.
+Value as_relation(const Value& column);
+
+/// Returns what such a column stores for a value: a name that has its schema, unless that is public.
+Value as_stored_relation(Binder& binder, Value value);
+
+}  // namespace ddb::pg::queries
