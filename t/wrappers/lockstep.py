@@ -192,6 +192,13 @@ class Lockstep:
                 return True
         return False
 
+    def peer_has_drawn(self):
+        """The peer tries a wrapped statement first. If ddb then refuses it, no rollback gives the peer's numbers back."""
+        if not self.is_postgresql or self.peer.is_aborted:
+            return False
+        peers = self.ask_peer("SELECT lastval()")
+        return bool(peers) and peers != self.on_trial(self.ours, lambda: self.ours.send("SELECT lastval()"), lambda _: False).rows
+
     def columns(self, table):
         if self.is_postgresql:
             listing = "SELECT quote_ident(attname) FROM pg_attribute WHERE attnum > 0 AND NOT attisdropped AND attgenerated = ''"

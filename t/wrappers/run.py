@@ -91,10 +91,13 @@ class Examination:
                         self.report(script, label, outcome.sent, f"ddb  {outcome.ours}", f"peer {outcome.peers}")
                     if found == "refused":
                         self.refusals[re.sub(r'"[^"]*"', "...", outcome.ours.message)] += 1
-                    elif agree(text, alone.ours, alone.peers) and not agree(text, outcome.ours, outcome.peers):
-                        if not sql.is_query(text) or run.peer.in_transaction or outcome.ours.state == LOST:
-                            counts["changed"] += len(plain) - number - 1
-                            break
+                        have_parted = outcome.sent != text and run.peer_has_drawn()
+                    else:
+                        differ = agree(text, alone.ours, alone.peers) and not agree(text, outcome.ours, outcome.peers)
+                        have_parted = differ and (not sql.is_query(text) or run.peer.in_transaction or outcome.ours.state == LOST)
+                    if have_parted:
+                        counts["changed"] += len(plain) - number - 1
+                        break
             except (Fault, ConnectionError) as fault:
                 is_listed = self.is_listed(script, needed, str(fault))
                 counts["listed" if is_listed else "fault"] += 1

@@ -393,7 +393,7 @@ class Parameters(Wrapper):
     @staticmethod
     def is_portable(oid):
         """The binary form of a user's type, a regclass and its like has numbers that hold only in PostgreSQL."""
-        return 0 < oid < 10000 and oid not in (24, 2202, 2203, 2204, 2205, 2210, 4089, 4096)
+        return 0 < oid < 10000 and oid not in (24, 2202, 2203, 2204, 2205, 2210, 3769, 4089, 4096)
 
     def typed(self, run, text, constants):
         values = [encoded(sql.unquoted(one) if one[0] == "'" else one) for one in constants]

@@ -24,6 +24,7 @@ namespace {
 DeclaredType shown_type(std::string_view declared) {
   DeclaredType type = declared_type(declared);
   if (!type.ascii_collation.empty()) type.collation = type.ascii_collation;
+  if (sql::equal_nocase(declared, "regclass")) type.oid = queries::regclass;
   return type.oid == oid::unknown ? DeclaredType{oid::text, -1} : type;
 }
 

@@ -13,6 +13,7 @@
 #include "pg/translate/routine.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/identifier.hpp"
+#include "pg/type/pseudo_types.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
@@ -25,11 +26,11 @@ using namespace catalog;
 constexpr int64_t internal_language = 12;
 constexpr int64_t sql_language = 14;
 constexpr int64_t plpgsql_language = 13'562;
-constexpr uint32_t trigger_type = 2279;
 constexpr int64_t first_built_in = 7000;  // PostgreSQL has no objects from there to 9000
 
 uint32_t type_number(const Schema& schema, std::string_view name) {
-  if (name == "trigger" || name == "void") return name == "void" ? 2278 : trigger_type;
+  for (const auto& [unlisted, number] : unlisted_types)
+    if (unlisted == name) return number;
   if (name.empty() || name == "record") return oid::record;
   const uint32_t own = type_of_cast(name);
   if (own != oid::unknown) return own;

@@ -70,6 +70,7 @@ std::vector<TypeRow> built_in_types() {
   }
   // No value has these, but pg_attribute and pg_proc name them.
   out.push_back({24, "regproc", "regproc", 'b', 'N', 4});
+  out.push_back({2205, "regclass", "regclass", 'b', 'N', 4});
   out.push_back({2278, "void", "void_", 'p', 'P', 4});
   return out;
 }

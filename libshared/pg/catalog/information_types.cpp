@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "pg/query/tree/type_rules.hpp"
 #include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/extensions.hpp"
@@ -19,6 +20,7 @@ constexpr int64_t bytes_of_text = 1 << 30;
 }  // namespace
 
 std::string data_type_of(uint32_t type) {
+  if (type == queries::regclass) return "regclass";
   if (type_of(type).category == 'A') return "ARRAY";
   const bool made = is_enumeration(type) || is_composite(type) || is_made_range(type) || extension_of(type) != nullptr;
   return made ? "USER-DEFINED" : std::string{type_of(type).words};
@@ -26,7 +28,7 @@ std::string data_type_of(uint32_t type) {
 
 UserType user_type_of(const sql::Schema& schema, uint32_t type) {
   const auto made = made_type(schema, type);
-  if (!made) return {"pg_catalog", std::string{type_of(type).name}};
+  if (!made) return {"pg_catalog", std::string{type == queries::regclass ? "regclass" : type_of(type).name}};
   const Place place = pg::place_of(schema, made->name);
   return {std::string{place.schema}, (made->array ? "_" : "") + std::string{place.name}};
 }

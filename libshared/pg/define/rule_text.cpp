@@ -85,14 +85,17 @@ bool has_valid_source(const sql::Trigger& rule, const sql::Schema& schema, const
 std::string stored_rule(std::string_view name, std::string_view table) { return fmt::format("rule {} on {}", name, table); }
 
 std::string rule_trigger(const RuleCommand& rule, const Reading& reading) {
+  const std::string trigger = translated_rule(rule, reading);
+  const auto translated = [&] { return std::optional{trigger}; };
   const auto qualified = [&](std::string_view head, const std::string& part) {
     const std::string text = std::string{head} + part;
-    auto names = reading.path ? qualified_names(text, reading.schema, *reading.path, Spelling::qualified) : std::nullopt;
+    auto names =
+        reading.path ? qualified_names(text, reading.schema, *reading.path, Spelling::qualified, translated) : std::nullopt;
     return names ? names->apply().substr(head.size()) : part;
   };
   sql::RuleSource source{.condition = qualified("SELECT ", rule.condition)};
   for (const std::string& action : rule.actions) source.actions.push_back(qualified("", action));
-  return source.added_to(translated_rule(rule, reading));
+  return source.added_to(trigger);
 }
 
 bool is_instead(const sql::Trigger& rule) { return !sql::parse_trigger(sql::parse_statement(rule.sql)).is_after; }

@@ -240,7 +240,7 @@ std::string stored_immutable(const Expression& value, const sql::Table& table, c
 }
 
 std::string settled_words(const Expression& value, const sql::Table& table, const sql::Column* column) {
-  std::string words = value.stored_words();
+  std::string words = value.stored_words(table);
   const Parsed query{"SELECT " + words, value.text};
   if (!query) return words;
   const Expression whole = sole_expression(query);
@@ -288,10 +288,15 @@ bool has_subquery(const Node& node) { return node.is("SubLink") || std::ranges::
 
 bool is_same_sql(std::string_view a, std::string_view b) { return outline_of(a) == outline_of(b); }
 
-std::string Expression::stored_words() const {
+std::string Expression::stored_words(const sql::Table& table) const {
   constexpr std::string_view select = "SELECT ";
   const std::string query = std::string{select} + with_single_spaces(text.words(part));
-  auto names = text.reading().path ? qualified_names(query, text.schema(), *text.reading().path) : std::nullopt;
+  const auto sql = [&]() -> std::optional<std::string> {
+    const auto tree = caught([&] { return translated(table, Stored::exactly).rewritten; });
+    return tree ? std::optional{print(*tree)} : std::nullopt;
+  };
+  const auto& path = text.reading().path;
+  auto names = path ? qualified_names(query, text.schema(), *path, Spelling::stored, sql) : std::nullopt;
   return (names ? shown_definition(names->apply(), text.schema()) : query).substr(select.size());
 }
 

@@ -90,8 +90,8 @@ struct Expression {
   queries::Translation translated(const sql::Table& table, queries::Stored stored, queries::Site site = {}) const;
   /// As the column stores it, with PostgreSQL's functions; loosely if it is in SQLite's dialect.
   std::string for_column(const sql::Table& table, const sql::Column& column) const;
-  /// Its words, without comments, and with names that need no search path.
-  std::string stored_words() const;
+  /// Its words, without comments, and with names that need no search path. `table`: whose row it is about.
+  std::string stored_words(const sql::Table& table = {}) const;
 };
 
 /// True if the binder may have refused an expression only because it is in SQLite's dialect.

@@ -147,7 +147,10 @@ void Definer::check_owner(const sql::SchemaObject& view) {
 }
 
 void Definer::with_rights_on(const sql::Table& table, const std::function<void()>& body) {
-  if (table.id >= temporary_ids || must(connection_->rights())->owns(table.id)) body();
+  const auto access = schema()->access;
+  const uint64_t owner = access ? access->owner_of(table.id) : sql::everybody;
+  const bool is_own_code = owner == sql::everybody || owner == state_.environment.role;  // that its constraints may call
+  if (table.id >= temporary_ids || (is_own_code && must(connection_->rights())->owns(table.id))) body();
   else as_owner(table, body);
 }
 

@@ -61,7 +61,7 @@ class Definer {
   void check_owner(const sql::SchemaObject& view);
   /// Runs `body` with the rights and the name of a table's owner.
   void as_owner(const sql::Table& table, const std::function<void()>& body);
-  /// Runs `body` with the rights of a table's owner, as the present role if that has them.
+  /// Runs `body` with the rights of a table's owner, as the present role if that is the owner.
   void with_rights_on(const sql::Table& table, const std::function<void()>& body);
 
   /// Whether the statement is all there is in its transaction, and so has to commit it.

@@ -12,6 +12,7 @@
 #include "pg/parse/folding.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/translate/temporary_names.hpp"
+#include "pg/translate/view_source.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/schema_text/row_security.hpp"
@@ -27,7 +28,11 @@ std::string with_schemas(const std::string& expression, const std::string& table
   const std::string query = folded(policy_query(schema, table, expression));
   const size_t begin = folded(policy_query(schema, table, "")).size() - tail;
   const auto resolved = [&](const std::vector<std::string>& schemas) {
-    return qualified_names(query, schema, schemas, Spelling::qualified)
+    const auto translated = [&]() -> std::optional<std::string> {
+      const auto stored = stored_query(query, {.text = "", .schema = schema, .path = path}, true);
+      return stored ? std::optional{stored->sql} : std::nullopt;
+    };
+    return qualified_names(query, schema, schemas, Spelling::qualified, translated)
         .value_or(sql::Edits{query})
         .apply(begin, query.size() - tail);
   };

@@ -4,11 +4,20 @@
 
 #include <algorithm>
 
+#include "pg/define/names.hpp"
 #include "pg/query/bind/relation_columns.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/schema_text/default_text.hpp"
 
 namespace ddb::pg {
+
+namespace {
+
+bool is_refusal_of_row(std::string_view sqlstate) {
+  return sqlstate.starts_with("22") || sqlstate.starts_with("23") || sqlstate.starts_with("P0");
+}
+
+}  // namespace
 
 bool RelationValues::exist() {
   return std::ranges::any_of(with_temporaries()->tables, [](const auto& entry) {
@@ -22,19 +31,28 @@ void RelationValues::rename(const Place& from, const Place& to) {
   const std::string now = sql::quote_text(shown_place(to, to.schema != "public"));
   const auto schema = with_temporaries();
   for (const auto& [id, table] : schema->tables) {
-    if (schema->views.contains(id) || schema->temporary_views.contains(id)) continue;
+    if (schema->temporary_views.contains(id)) continue;
+    const bool is_partition = schema->views.contains(id);
     for (const sql::Column& column : table.columns) {
       if (!queries::holds_relations(column) || column.generated != sql::Generated::no) continue;
       const std::string relation = sql::quote_name(table.name), name = sql::quote_name(column.name);
       const sql::DefaultLiteral value = sql::DefaultLiteral::decode(column.default_sql);
-      with_rights_on(table, [&] {
+      const auto update = [&] {
+        if (value.text == usual || value.text == qualified)
+          perform_all(
+              {fmt::format("ALTER TABLE ONLY {} ALTER {} SET DEFAULT {}", qualified_name(*schema, table.name), name, now)});
+        if (is_partition) return;
         // SC15: the plus keeps an index out, because only a scan notices the rows that others add.
         move_rows(fmt::format("UPDATE {0} SET {1} = {2} WHERE +{1} IN ({3}, {4})", relation, name, now, sql::quote_text(usual),
                               sql::quote_text(qualified)),
                   false);
-        if (value.text == usual || value.text == qualified)
-          execute_own(fmt::format("ALTER TABLE {} ALTER COLUMN {} SET DEFAULT {}", relation, name, now));
-      });
+      };
+      // A constraint of another role's table, or the name of a dropped relation in a key, must not stop the rename.
+      const auto done = define::caught([&] { with_rights_on(table, update); });
+      if (done || !is_refusal_of_row(done.error().sqlstate)) must(done);
+      else
+        notice(Severity::warning, "01000",
+               fmt::format(R"(column "{}" of table "{}" keeps the old name {})", column.name, table.name, usual));
     }
   }
 }

@@ -1,10 +1,8 @@
 // Has the values and DEFAULTs of regclass columns follow a rename (../query/bind/relation_columns.hpp).
 #pragma once
 
-#include <string>
-#include <vector>
-
 #include "pg/definer/definer.hpp"
+#include "pg/type/namespaces.hpp"
 
 namespace ddb::pg {
 

@@ -4,6 +4,7 @@
 
 #include <map>
 
+#include "base/cause.hpp"
 #include "pg/define/refusals.hpp"
 #include "pg/query/bind/resolutions.hpp"
 #include "pg/query/query.hpp"
@@ -61,7 +62,7 @@ void PolicyMeanings::check(const Reading& after) const {
       const auto now =
           names_in(fmt::format("{}{}", expression_head, one.number == 0 ? policy.visible : policy.check), table, after);
       // A function may get a result that its callers cannot take. A policy that fails shows no row.
-      if (now ? *now == names : step->fate == Fate::refresh) continue;
+      if (now ? *now == names : step->fate == Fate::refresh && now.error().error.cause != Cause::subquery_too_wide) continue;
       define::stop(plan_.changes.front().verb == Change::Verb::drop ? "2BP01" : "0A000",
                    fmt::format("this change would break {}: {}", described(one),
                                now ? "a name in it would get another meaning" : now.error().error.message),

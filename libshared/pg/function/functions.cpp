@@ -35,6 +35,7 @@
 #include "pg/type/name_resolver.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/numbers.hpp"
+#include "pg/type/pseudo_types.hpp"
 #include "pg/type/scan.hpp"
 #include "pg/type/styled_text.hpp"
 #include "pg/type/system_relations.hpp"
@@ -206,11 +207,6 @@ bool is_in_path(const Call& call, const sql::Schema& schema, std::string_view st
   return shown_name(schema, stored, search_path(call)) == place_of(schema, stored).name;
 }
 void give_definition(const Call& call, const std::string& text) { call.give(shown_to(text, *call.schema(), search_path(call))); }
-
-/// Types that tools name, and that no column has.
-constexpr std::pair<std::string_view, uint32_t> unlisted_types[]{
-    {"regproc", 24},      {"unknown", 705}, {"regclass", 2205}, {"cstring", 2275},  {"anyarray", 2277},
-    {"anyelement", 2283}, {"void", 2278},   {"trigger", 2279},  {"internal", 2281}, {"event_trigger", 3838}};
 
 /// Of a type, which may be one that CREATE TYPE has made.
 std::string shown_type_words(const Call& call, uint32_t type, int32_t modifier) {

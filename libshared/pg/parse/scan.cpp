@@ -48,7 +48,8 @@ bool opens_array(std::string_view text, const Tokens& tokens, size_t at, bool in
   const std::string_view word = text.substr(before.offset, before.size);
   if (before.kind == TokenKind::word && sql::equal_nocase(word, "ARRAY")) return true;
   if (inside && (word == "[" || word == ",")) return true;
-  const bool operand = before.kind == TokenKind::word || before.kind == TokenKind::quoted || word == ")" || word == "]";
+  const bool operand = before.kind == TokenKind::word || before.kind == TokenKind::quoted || word == ")" || word == "]" ||
+                       before.form == Form::numbered;
   return operand && (before.end() == at || text.substr(at).starts_with("[]"));
 }
 

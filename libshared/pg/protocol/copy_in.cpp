@@ -12,6 +12,7 @@
 #include "pg/execute/leniency_uses.hpp"
 #include "pg/protocol/binary_records.hpp"
 #include "pg/query/bind/changes.hpp"
+#include "pg/query/bind/relation_columns.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/numbers.hpp"
 #include "pg/type/styled_text.hpp"
@@ -122,6 +123,7 @@ SqlResult<void> CopyIn::begin(const Statement& statement, const CopyCommand& com
     const bool is_key = column->id == table->rowid_alias;
     if (is_key && !may_be_filled) copy_->serial_key = copy_->filled.size();
     if (is_key && may_be_filled) copy_->gives_keys = state_.settings.strictness().forbids(sql::Leniency::null_key);
+    copy_->has_relations.push_back(queries::holds_relations(*column));
     copy_->filled.push_back(!is_key && !may_be_filled && column->not_null && column->default_sql.empty());
   }
   copy_->has_triggers =
@@ -202,6 +204,8 @@ SqlResult<void> CopyIn::copy_rows() {
         value = name_of_text(*fields[i]);
       if (value && is_real(copy.types[i]) && !stored_real(*value) && !strictness.allows(sql::Leniency::negative_zero))
         value = stored_real(*std::move(value));
+      if (value && copy.has_relations[i] && fields[i]->starts_with("public."))  // as pg_dump writes it
+        value = std::string{fields[i]->substr(std::string_view{"public."}.size())};
       if (value && !copy.command.binary && has_records(copy.types[i]))
         value = with_stored_times(std::get<std::string>(*value), copy.types[i], *copy.schema, state_.settings.zone());
       if (value) value = fitted(*std::move(value), copy.declared[i]);

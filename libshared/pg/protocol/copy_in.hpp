@@ -54,18 +54,19 @@ class CopyIn : private CopyInUses {
     std::vector<uint32_t> types;
     std::vector<DeclaredType> declared;  // with their lengths
     std::shared_ptr<const sql::Schema> schema;
-    std::vector<sql::Conversion> checks;  // of labels, records and arrays, which borrow `schema`; empty for other columns
-    std::vector<bool> filled;             // they take no NULL: known before a batch of rows is complete
-    size_t serial_key = SIZE_MAX;         // the place of the one for whose NULL SQLite would draw a number
-    size_t batch_rows = 1;                // of one INSERT
-    std::string insert = {};              // its text; only the last batch needs another
-    std::vector<sql::Parameter> values;   // of rows that wait to be inserted
-    size_t waiting = 0;                   // how many
-    uint64_t rows = 0;                    // inserted
-    uint64_t committed = 0;               // of them, with FREEZE
-    bool commits = false;                 // no statement follows it in its transaction
-    bool gives_keys = false;              // for sql::StatementOptions
-    bool has_triggers = false;            // the schema has some that call functions
+    std::vector<sql::Conversion> checks;   // of labels, records and arrays, which borrow `schema`; empty for other columns
+    std::vector<bool> filled;              // they take no NULL: known before a batch of rows is complete
+    std::vector<bool> has_relations = {};  // for each column: its type is regclass
+    size_t serial_key = SIZE_MAX;          // the place of the one for whose NULL SQLite would draw a number
+    size_t batch_rows = 1;                 // of one INSERT
+    std::string insert = {};               // its text; only the last batch needs another
+    std::vector<sql::Parameter> values;    // of rows that wait to be inserted
+    size_t waiting = 0;                    // how many
+    uint64_t rows = 0;                     // inserted
+    uint64_t committed = 0;                // of them, with FREEZE
+    bool commits = false;                  // no statement follows it in its transaction
+    bool gives_keys = false;               // for sql::StatementOptions
+    bool has_triggers = false;             // the schema has some that call functions
   };
 
   SqlResult<void> read_copied(BytesView bytes, bool all);

@@ -208,6 +208,9 @@ class Binder {
   void call(const Node& node) {
     const Node& names = node["funcname"];
     if (found_.calls.contains(&node)) spell_casts(node);
+    if (hides_behind_built_in(node, found_, context_.schema) && offset_of(node) != nowhere &&
+        qualified_.insert(offset_of(node)).second)
+      edits_.insert(offset_of(node), "public.");
     if (const auto found = found_.calls.find(&node); found != found_.calls.end())
       return add_object(found->second, offset_of(node), spelled_name(names));
     if (queries::names_relation_first(names.back().text())) name_in_literal(node["args"].at(0));
@@ -281,7 +284,8 @@ class Binder {
   const queries::Resolutions& found_;
   const std::string_view earlier_;
   sql::Edits edits_;
-  std::set<size_t> seen_;  // offsets: some nodes are in the tree twice
+  std::set<size_t> seen_;       // offsets: some nodes are in the tree twice
+  std::set<size_t> qualified_;  // the same of calls
   std::set<const Node*> aliased_;
   std::map<std::string, size_t> relation_anchors_;
   std::map<std::pair<std::string, std::string>, size_t> column_anchors_;
@@ -329,6 +333,12 @@ queries::Source bound_row(const sql::Table& table, std::string_view name, const 
   context.resolutions->add_relation(nullptr, table.name, row);
   ++context.resolutions->sources;
   return row;
+}
+
+bool hides_behind_built_in(const Node& call, const queries::Resolutions& found, const sql::Schema& schema) {
+  const auto callee = found.calls.find(&call);
+  return callee != found.calls.end() && call["funcname"].size() == 1 && queries::is_built_in(call["funcname"].back().text()) &&
+         place_of(schema, callee->second).schema == "public";
 }
 
 std::vector<std::string> callees_in(std::string_view sql) {

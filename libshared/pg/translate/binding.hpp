@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "pg/query/bind/resolutions.hpp"
 #include "pg/translate/reading.hpp"
 #include "sql/schema_text/reference.hpp"
 
@@ -23,6 +24,10 @@ SqlResult<sql::BoundText> bound_text(const Reading& reading, const WriteParts& w
 
 /// For a WriteParts: the row of a table that an expression is about, under this name.
 queries::Source bound_row(const sql::Table& table, std::string_view name, const queries::Context& context);
+
+/// Whether a call without a schema means a user's function in public that has the name of a built-in one. A dump has no search path,
+/// and cannot tell that from the name, so the stored text needs the schema.
+bool hides_behind_built_in(const Node& call, const queries::Resolutions& found, const sql::Schema& schema);
 
 /// The stored names of the users' functions that SQL in SQLite's words calls.
 std::vector<std::string> callees_in(std::string_view sql);

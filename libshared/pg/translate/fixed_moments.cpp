@@ -1,6 +1,7 @@
 #include "pg/translate/fixed_moments.hpp"
 
 #include <map>
+#include <set>
 
 #include "pg/parse/scan.hpp"
 #include "pg/query/bind/resolutions.hpp"
@@ -45,7 +46,8 @@ std::optional<std::string> fixed_moment_text(const std::string& literal, uint32_
 void fix_moments(const Reading& reading, const Node& expression, const sql::Table& table, const std::vector<std::string>& rows,
                  sql::Edits& edits, const sql::Column* column) {
   const std::vector<const Node*> constants = nodes_with(expression, "sval");
-  if (constants.empty()) return;
+  const std::vector<const Node*> calls = nodes_with(expression, "funcname");
+  if (constants.empty() && (calls.empty() || reading.schema.routines.empty())) return;
   queries::Resolutions found;
   const auto bound = reading.with_context([&](queries::Context context) {
     context.resolutions = &found;
@@ -54,6 +56,10 @@ void fix_moments(const Reading& reading, const Node& expression, const sql::Tabl
     queries::bind_part(expression, reading.text.size(), context, std::move(site));
   });
   if (!bound) return;
+  std::set<size_t> hidden;
+  for (const Node* const call : calls)
+    if (hides_behind_built_in(*call, found, reading.schema) && hidden.insert(call->offset()).second)
+      edits.insert(call->offset(), "public.");
   std::map<size_t, std::string> fixed;  // by offset, because some nodes are bound twice
   for (const auto& literal : found.literals)
     for (const Node* const constant : constants)  // others are those of views and functions

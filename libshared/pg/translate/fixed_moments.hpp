@@ -15,7 +15,7 @@ namespace ddb::pg {
 std::optional<std::string> fixed_moment_text(const std::string& literal, uint32_t type, const Zone& zone);
 
 /// Replaces such literals in an expression of reading.text. It is about rows of `table` with the names `rows`, and `column` stores it,
-/// unless that is nullptr. An expression with an error stays as it is.
+/// unless that is nullptr. An expression with an error stays as it is. Calls get the schema that hides_behind_built_in() asks for.
 void fix_moments(const Reading& reading, const Node& expression, const sql::Table& table, const std::vector<std::string>& rows,
                  sql::Edits& edits, const sql::Column* column = nullptr);
 /// The same for the CHECK or DEFAULT of a domain over the type that is written so.

@@ -64,6 +64,8 @@ class BoundPrinter {
   void survey(const Node& node) {
     if (node.is("ColumnRef")) columns_.insert(token_of(node));
     if (node["alias"] && !node.is("RangeVar")) fixed_sources_.insert(sql::to_lower(node["alias"]["aliasname"].text()));
+    if (node.is("RangeFunction") && !node["alias"])
+      fixed_sources_.insert(sql::to_lower(node["functions"].at(0).at(0)["funcname"].back().text()));
     if (node["ctename"]) common_tables_.insert(node["ctename"].text());
     if (node.is("String") || node.member().ends_with("name")) claimed_.insert(sql::to_lower(node.text()));
     if (node.is("ResTarget") && !node["name"]) claimed_.insert(sql::to_lower(queries::result_name(node["val"], &schema_)));

@@ -9,6 +9,7 @@
 #include "pg/parse/scan.hpp"
 #include "pg/query/bind/context.hpp"
 #include "pg/query/tree/signatures.hpp"
+#include "pg/translate/binding.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
@@ -83,6 +84,12 @@ std::optional<size_t> place_of_alias(const Tokens& tokens, size_t first, size_t 
   return tokens[is_enclosed || tokens.is(last + 1, "*") ? last + 1 : last].end();
 }
 
+bool means_built_in(std::string_view name, const std::string& namesake, const TranslatedText& translated) {
+  const auto sql = translated && queries::is_built_in(name) ? translated() : std::nullopt;
+  return sql &&
+         std::ranges::none_of(callees_in(*sql), [&](const std::string& one) { return sql::without_arguments(one) == namesake; });
+}
+
 /// A type of the user's gets its own spelling, and its schema unless `path` finds it.
 void show_type(const Mention& one, size_t begin, std::string_view text, const sql::Schema& schema,
                const std::vector<std::string>& path, sql::Edits& edits) {
@@ -97,7 +104,8 @@ void show_type(const Mention& one, size_t begin, std::string_view text, const sq
 }  // namespace
 
 std::optional<sql::Edits> qualified_names(std::string_view statement, const sql::Schema& schema,
-                                          const std::vector<std::string>& path, Spelling spelling) {
+                                          const std::vector<std::string>& path, Spelling spelling,
+                                          const TranslatedText& translated) {
   const queries::Context names{.schema = schema, .path = path};
   const SourceText source{statement};
   const Tokens& tokens = source.tokens();
@@ -124,6 +132,7 @@ std::optional<sql::Edits> qualified_names(std::string_view statement, const sql:
       if (space == temporary_schema && one.kind == Mention::Of::relation && one.space.empty() && stored != one.name)
         edits.insert(offset, std::string{temporary_prefix});
       if (stored == one.name || (space == "public" && !sql::is_twin(stored)) || space == temporary_schema) return;
+      if (one.kind == Mention::Of::function && one.space.empty() && means_built_in(one.name, stored, translated)) return;
       if (one.kind == Mention::Of::type && schema.find_object(stored) == nullptr && schema.find_table(stored) == nullptr) return;
       const bool needs_alias = one.kind == Mention::Of::relation && !one.node["alias"];
       const std::optional<size_t> alias = needs_alias ? place_of_alias(tokens, first, last) : std::nullopt;

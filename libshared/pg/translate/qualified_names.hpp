@@ -1,6 +1,7 @@
 // The schemas of names in a text that is stored or shown, and so has to mean the same whatever a session's search_path is.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -12,10 +13,15 @@
 
 namespace ddb::pg {
 
+/// Returns the SQL that a text becomes; nullopt: it is not known.
+using TranslatedText = std::function<std::optional<std::string>()>;
+
 /// In a query or a change, what lies in a schema beside public gets its stored name (namespaces.hpp): shop.item, or item where `path` has
 /// shop, becomes "shop.item" AS "item". nullopt: nothing changes, or the grammar refuses the text.
+/// `translated` is asked whether a call means a built-in function or a user's namesake.
 std::optional<sql::Edits> qualified_names(std::string_view statement, const sql::Schema& schema,
-                                          const std::vector<std::string>& path, Spelling spelling = Spelling::stored);
+                                          const std::vector<std::string>& path, Spelling spelling = Spelling::stored,
+                                          const TranslatedText& translated = {});
 
 /// A statement or an expression for clients that read it: with double quotes, and with the own names of objects for their stored ones.
 std::string shown_definition(std::string_view sql, const sql::Schema& schema);

@@ -44,7 +44,9 @@ SqlResult<StoredQuery> stored_query(const std::string& query, Reading reading, b
   auto written = read_query(reading, Tree::of(query), of_view);
   if (!written) return std::unexpected(std::move(written.error()));
   const std::string source = with_stars_listed(query, written->stars);
-  auto names = of_view && reading.path ? qualified_names(source, reading.schema, *reading.path) : std::nullopt;
+  const auto translated = [&] { return std::optional{written->sql}; };
+  auto names = of_view && reading.path ? qualified_names(source, reading.schema, *reading.path, Spelling::stored, translated)
+                                       : std::nullopt;
   return StoredQuery{names ? names->apply() : source, std::move(written->sql), std::move(written->columns)};
 }
 

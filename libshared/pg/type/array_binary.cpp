@@ -104,9 +104,13 @@ SqlResult<codec::Value> take_array(BytesView bytes, const Type& type, const Base
   for (uint64_t i = 0; i < count && in.good(); ++i)
     if (auto taken = take_member(in, element_type, base, depth, elements); !taken) return std::unexpected(taken.error());
   if (!in.done()) return wrong();
+  if (type.oid == oid::int2vector || type.oid == oid::oidvector) {
+    std::string numbers;
+    for (const auto& one : elements) numbers += (numbers.empty() ? "" : " ") + one.value_or("0");
+    return numbers;
+  }
   if (count == 0) return array_text({});  // pgx sends one dimension of size 0
-  const bool is_vector = type.oid == oid::int2vector || type.oid == oid::oidvector;
-  return is_vector ? unflatten(elements, sizes) : placed_at(places, unflatten(elements, sizes));
+  return placed_at(places, unflatten(elements, sizes));
 }
 
 SqlResult<void> put_record(Bytes& out, std::string_view text, std::span<const Field> parts) {

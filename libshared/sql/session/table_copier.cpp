@@ -65,12 +65,11 @@ Executed TableCopier::rebuild(const ParsedStatement& s) {
   const Draft::Mark mark = control_.definition_mark();
   // SQLite allows NULL in a primary key, and PostgreSQL does not.
   const bool adds_key = s.is(s.head.name.last, "REBUILD") && s.is(s.head.name.last + 1, "ADD");
-  const auto children = count_children(**table);  // under a key that is NOT VALID, some rows may be none
+  const auto children = count_children(**table);
   if (!children) return std::unexpected(children.error());
   auto done = copy(**table, adds_key && settings_.options.temporary_keys);
   if (done && (*table)->new_values) done = check_new_values(**table);
-  if (const auto now = done ? count_children(**table) : *children; !now) done = std::unexpected(now.error());
-  else if (*now < *children) done = refuse(SqlState::foreign_key_violation, "FOREIGN KEY constraint failed");
+  if (done) done = check_children(**table, *children);
   std::vector<Successor> next = done ? successors(*before, *work_.schema()) : std::vector<Successor>{};
   // A DEFAULT may name anybody's sequence, which must not change hands.
   for (Successor& one : next)
@@ -103,22 +102,39 @@ SqlResult<void> TableCopier::copy(const TableRebuild& table, bool forbids_null_k
   return {};
 }
 
-/// The rows that find their parent by a converted column.
-SqlResult<uint64_t> TableCopier::count_children(const TableRebuild& table) {
-  if (!settings_.foreign_keys || table.converted.empty()) return 0;
+/// Of the keys of other tables that refer to a converted column.
+SqlResult<TableCopier::Children> TableCopier::count_children(const TableRebuild& table) {
+  Children out;
+  if (!settings_.foreign_keys || table.converted.empty()) return out;
   const auto schema = txn_.present_schema();
-  uint64_t children = 0;
   for (const ForeignKey& key : foreign_keys(*schema)) {
-    if (key.parent != schema->find_table(table.of) || key.mismatch) continue;
+    if (key.parent != schema->find_table(table.of) || key.child == key.parent || key.mismatch) continue;
     const auto is_converted = [&](size_t place) { return table.converted.contains(key.parent->columns[place].name); };
-    if (std::ranges::none_of(key.parent_columns, is_converted)) continue;
+    // A child that has yet to get the parent's new type may store equal values otherwise.
+    const auto are_alike = [&](size_t own, size_t parents) {
+      const Column &one = key.child->columns[own], &other = key.parent->columns[parents];
+      return same_name(one.type, other.type) || (one.affinity == Affinity::integer && other.affinity == Affinity::integer);
+    };
+    if (std::ranges::none_of(key.parent_columns, is_converted) ||
+        !std::ranges::equal(key.child_columns, key.parent_columns, are_alike))
+      continue;
     Delivery counter;
     Executed ran;
     privileges_.without_force([&] { ran = runner_.run({referring_rows(key, "")}, counter); });
     if (!ran) return std::unexpected(ran.error());
-    children += counter.rows();
+    out[{key.child->name, key.child_columns}] = counter.rows();
   }
-  return children;
+  return out;
+}
+
+/// Under a key that is NOT VALID, some rows may have had no parent before.
+SqlResult<void> TableCopier::check_children(const TableRebuild& table, const Children& before) {
+  const auto now = count_children(table);
+  if (!now) return std::unexpected(now.error());
+  for (const auto& [key, count] : *now)
+    if (before.contains(key) && count < before.at(key))
+      return refuse(SqlState::foreign_key_violation, "FOREIGN KEY constraint failed");
+  return {};
 }
 
 /// The table must be empty.

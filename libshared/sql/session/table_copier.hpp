@@ -1,7 +1,10 @@
 // Definitions that fill a new table from a query: CREATE TABLE AS, and the forms of ALTER TABLE that rewrite all rows.
 #pragma once
 
+#include <map>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "sql/session/row_checker.hpp"
 
@@ -20,10 +23,14 @@ class TableCopier : private SessionContext {
   SqlResult<void> rewrite(const TemporaryRewrite& table);
 
  private:
+  /// How many rows find their parent, by the table and the columns of a foreign key.
+  using Children = std::map<std::pair<std::string, std::vector<size_t>>, uint64_t>;
+
   SqlResult<std::string> definition_for_query(const ParsedStatement& s);
   SqlResult<void> fill(const std::string& insert, std::span<const Parameter> parameters = {});
   SqlResult<void> copy(const TableRebuild& table, bool forbids_null_keys);
-  SqlResult<uint64_t> count_children(const TableRebuild& table);
+  SqlResult<Children> count_children(const TableRebuild& table);
+  SqlResult<void> check_children(const TableRebuild& table, const Children& before);
   SqlResult<void> forbid_null_keys(const std::string& name);
   SqlResult<void> check_new_values(const TableRebuild& table);
   Executed undo_on_failure(const ParsedStatement& s, Draft::Mark mark, const SqlResult<void>& done);

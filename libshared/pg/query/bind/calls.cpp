@@ -12,6 +12,7 @@
 #include "pg/query/bind/declared_types.hpp"
 #include "pg/query/bind/named_arguments.hpp"
 #include "pg/query/bind/overloads.hpp"
+#include "pg/query/bind/relation_columns.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/missing_names.hpp"
 #include "pg/query/tree/walk.hpp"
@@ -92,7 +93,7 @@ bool takes_sequence(std::string_view function) { return function == "nextval" ||
 Value computed_sequence(Binder& binder, Value name) {
   const Context& context = binder.context;
   if (context.path.empty() || context.view || context.is_stored() || context.is_loose() || binder.in_definition) return name;
-  if (name.type() == oid::oid) name = convert(binder, std::move(name), regclass);
+  if (name.type() == oid::oid || is_relation_column(binder, name)) name = convert(binder, std::move(name), regclass);
   return call("pg_sequence_name", oid::text, {convert(binder, std::move(name), oid::text)});
 }
 

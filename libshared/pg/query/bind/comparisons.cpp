@@ -78,8 +78,7 @@ void compare(Binder& binder, Value& left, Value& right, bool equality) {
   }
   // PostgreSQL compares no money, bit or tid with a number. Releases have.
   for (const auto& [one, other] : {std::pair{&left, &right}, std::pair{&right, &left}}) {
-    const bool names_relation = other->type() == regclass || other->type() == oid::oid || other->type() == oid::unknown;
-    if (names_relation && is_relation_column(binder, *one)) *one = as_relation(*one);
+    compare_as_relations(binder, *one, *other);
     if (one->type() == oid::money && is_number(other->type())) *one = convert(binder, std::move(*one), oid::numeric);
     if (one->type() == oid::tid && is_number(other->type())) *one = convert(binder, std::move(*one), oid::int8);
     if (is_one_bit(one->kind) && (is_integer(other->type()) || other->type() == oid::boolean))

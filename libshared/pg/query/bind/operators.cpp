@@ -202,6 +202,18 @@ Value null_if(Binder& binder, const Value& first, const Value& second) {
   return apply_named_operator(binder, node, std::move(left), std::move(right));
 }
 
+/// -> and ->> may take a key that begins with $ for a path of SQLite's, and #> and #>> never do.
+Value exact_member(Binder& binder, std::string_view symbol, const Value& json, const Value& key, size_t offset) {
+  return once(binder, json, [&](const Value& object) {
+    return once(binder, key, [&](const Value& name) {
+      const Value usual = resolve(binder, symbol, {object, name}, offset);
+      return node(Op::choice, usual.kind,
+                  {resolve(binder, "starts_with", {name, text_constant("$")}, offset),
+                   resolve(binder, symbol == "->" ? "#>" : "#>>", {object, array_of(binder, {name})}, offset), usual});
+    });
+  });
+}
+
 }  // namespace
 
 bool is_comparison(std::string_view symbol) {
@@ -229,6 +241,11 @@ Value apply_operator(Binder& binder, std::string_view symbol, Value left, Value 
       (right.literal == "$" || right.literal.starts_with("$.") || right.literal.starts_with("$[")) &&
       !binder.context.strictness.allows(sql::Leniency::json_key_as_path))
     return resolve(binder, symbol == "->" ? "#>" : "#>>", {left, array_of(binder, {right})}, offset);
+  const bool is_computed_key = right.form != Form::untyped && right.form != Form::constant && right.form != Form::null &&
+                               (right.type() == oid::unknown || is_string(right.type()));
+  if (symbol.starts_with("->") && is_json(left.type()) && is_computed_key && !binder.context.is_stored() &&
+      binder.context.strictness.forbids(sql::Leniency::json_key_as_path))
+    return exact_member(binder, symbol, left, convert(binder, std::move(right), oid::text), offset);
   type_leniently(binder, symbol, left, right);
   const bool negate = symbol.starts_with("!~");
   std::vector<Value> both;

@@ -6,10 +6,22 @@
 
 namespace ddb::pg::queries {
 
+namespace {
+
+/// The relation that a client means by a name, or else the name.
+Value found_by_path(Binder& binder, Value name) {
+  return once(binder, convert(binder, std::move(name), oid::text),
+              [](const Value& text) { return call("coalesce", regclass, {call("to_regclass", regclass, {text}), text}); });
+}
+
+}  // namespace
+
 bool holds_relations(const sql::Column& column) { return sql::equal_nocase(column.type, "regclass"); }
 
 bool is_relation_column(const Binder& binder, const Value& value) {
-  if (value.type() != dynamic || value.op != Op::column || binder.context.is_stored() || binder.context.is_loose()) return false;
+  if (value.type() != dynamic || (value.op != Op::column && value.op != Op::each) || binder.context.is_stored() ||
+      binder.context.is_loose())
+    return false;
   const auto& tables = binder.context.schema.tables;
   if (!tables.contains(value.kind.table) || value.kind.place < 1) return false;
   const std::vector<sql::Column>& columns = tables.at(value.kind.table).columns;
@@ -21,10 +33,22 @@ Value as_relation(const Value& column) {
   return call("coalesce", regclass, {in_public, call("to_regclass", regclass, {column}), column});
 }
 
+void compare_as_relations(Binder& binder, Value& one, Value& other) {
+  if (one.type() != dynamic || binder.context.is_stored() || binder.context.is_loose()) return;
+  if (other.type() == regclass) return void(one = as_relation(one));
+  if (!is_relation_column(binder, one)) return;
+  if (other.type() == oid::unknown && other.form != Form::null) other = found_by_path(binder, std::move(other));
+  else if (is_relation_column(binder, other)) other = as_relation(other);
+  else if (other.type() != oid::oid) return;
+  one = as_relation(one);
+}
+
 Value as_stored_relation(Binder& binder, Value value) {
   if (value.type() == dynamic || value.form == Form::null || binder.context.is_stored() || binder.context.is_loose())
     return value;
-  return call("pg_relation_name", dynamic, {convert(binder, std::move(value), regclass)});
+  const bool is_name = value.type() == oid::unknown || is_string(value.type());
+  return call("pg_relation_name", dynamic,
+              {is_name ? found_by_path(binder, std::move(value)) : convert(binder, std::move(value), regclass)});
 }
 
 }  // namespace ddb::pg::queries
