@@ -176,6 +176,7 @@ def main():
     parser.add_argument("--part", type=float, default=1, help="of the scripts of each family")
     parser.add_argument("--each", type=int, default=len(WRAPPERS), help="under how many wrappers each script runs")
     parser.add_argument("--pairs", type=int, default=0, help="how many passes have two wrappers")
+    parser.add_argument("--shard", type=int, nargs=2, default=(0, 1), metavar=("I", "N"), help="for N runs side by side, from 0")
     parser.add_argument("--scripts", default="*", help="a pattern for their names")
     parser.add_argument("--wrappers", nargs="+", help="run each script under each of these: policy, view+cursor")
     options = parser.parse_intermixed_args()
@@ -195,7 +196,7 @@ def main():
     cluster = Cluster(f"cluster-{options.base}", options.base)
     examination = Examination(cluster, Server(Ports(options.postgresql)), options.seed)
     try:
-        for script in filter(lambda script: script.name in by_script, scripts):
+        for script in [script for script in scripts if script.name in by_script][options.shard[0] :: options.shard[1]]:
             plain = examination.plain_pass(script)
             for names in by_script[script.name]:
                 examination.wrapped_pass(script, plain, names)

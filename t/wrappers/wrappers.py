@@ -479,6 +479,8 @@ class Uncommitted(Wrapper):
 
 
 class Locking(Wrapper):
+    refusal = "a statement locks .* rows of this table at most"
+
     def rewrite(self, run, text):
         if sql.verb(text) in ("SELECT", "WITH") and sql.uses_rows(text) and sql.is_query(text) and run.named_tables(text):
             strength = run.random.choice(["UPDATE", "NO KEY UPDATE", "SHARE", "KEY SHARE"])

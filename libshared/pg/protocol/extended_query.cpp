@@ -4,7 +4,9 @@
 
 #include "pg/protocol/binary_records.hpp"
 #include "pg/query/tree/type_rules.hpp"
+#include "pg/type/datetime.hpp"
 #include "pg/type/values.hpp"
+#include "pg/type/written_time.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::pg {
@@ -24,6 +26,21 @@ std::vector<Field> fields_of_cursor(const Portal& cursor, const Formats& formats
   return fields;
 }
 
+bool is_known(uint32_t type) { return type == oid::unknown || queries::is_made(type) || type_of(type).oid == type; }
+
+bool is_ragged_array(std::string_view text, uint32_t type) { return text.starts_with("{{") && !check_braces(text, type); }
+
+bool names_moment(std::string_view text, uint32_t type) {
+  return is_time(type) && type != oid::interval && !text.empty() && !sql::is_digit(text.front()) && is_named_moment(text);
+}
+
+/// 'now' is the time of the Bind.
+SqlResult<codec::Value> take_named_moment(std::string_view text, uint32_t type, const SessionState& state) {
+  const int64_t now = state.surroundings.unix_microseconds() - unix_microseconds_at_2000;
+  const auto moment = stored_time(text, type, state.settings.zone(), now);
+  return moment ? take_value(*moment, type, Format::text, state.settings.zone()) : std::unexpected(moment.error());
+}
+
 }  // namespace
 
 SqlResult<std::vector<sql::Parameter>> parameters_of(const Bind& message, const Statement& statement, const SessionState& state) {
@@ -35,10 +52,17 @@ SqlResult<std::vector<sql::Parameter>> parameters_of(const Bind& message, const 
     const Format format = formats.empty() ? Format::text : formats.size() == 1 ? formats[0] : formats[i];
     const bool exact = types[i] == oid::numeric && (!statement.is_sql() || statement.written.parameters.contains(i + 1));
     const bool is_oid = format == Format::binary && (queries::is_object_number(types[i]) || types[i] == regproc);
-    auto value = exact ? take_digits(*message.values[i], format)
+    auto value = format == Format::text && names_moment(*message.values[i], types[i])
+                     ? take_named_moment(*message.values[i], types[i], state)
+                 : exact ? take_digits(*message.values[i], format)
                  : format == Format::binary && has_records(types[i])
                      ? take_records(*message.values[i], types[i], *state.environment.whole_schema())
                      : take_value(*message.values[i], is_oid ? oid::oid : types[i], format, state.settings.zone());
+    if (value && format == Format::text && is_ragged_array(*message.values[i], types[i]) &&
+        !state.settings.strictness().allows(sql::Leniency::ragged_array))
+      value = std::unexpected(check_braces(*message.values[i], types[i]).error());
+    if (!value && format == Format::binary && value.error().sqlstate == "22021" && !is_known(types[i]))
+      value = refuse("0A000", fmt::format("the binary format of the type with the OID {} is not supported", types[i]));
     if (!value) {
       value.error().error.hint = fmt::format("it is the value of ${}", i + 1);
       return std::unexpected(value.error());

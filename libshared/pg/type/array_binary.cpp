@@ -55,6 +55,7 @@ SqlResult<void> take_member(Cut& in, uint32_t type, const BaseTypeOf& base, size
   if (!in.good()) return {};
   const auto value = is_composite(type)                      ? take_record(bytes, base, depth)
                      : type_of(type).element != oid::unknown ? take_array(bytes, type_of(type), base, depth)
+                     : type == oid::regtype                  ? take_value(bytes, oid::oid, Format::binary)
                      : type == oid::numeric                  ? take_digits(bytes, Format::binary)
                                                              : take_value(bytes, type, Format::binary);
   if (!value) return std::unexpected(value.error());

@@ -443,18 +443,20 @@ class Securer {
     if (same_name(alias, "excluded")) cannot("table " + table.name, "a policy needs the name excluded");
     const std::string proposed = "CASE" + violations(tests_of_change(text, table, reads, "insert", true, "excluded"), table);
     const std::string column = quote_name(std::ranges::find(table.columns, Generated::no, &Column::generated)->name);
-    const std::string checking = fmt::format("UPDATE SET {0} = {0} WHERE {1} ELSE", column, proposed);
+    const std::string message = fmt::format("duplicate key value violates a unique constraint of table \"{}\"", table.name);
+    // The planner knows that this form updates nothing, and so fires no trigger of UPDATE.
+    const auto checking = [&](bool skips) {
+      return fmt::format("UPDATE SET {0} = {0} WHERE CASE WHEN ({1} ELSE {2:d} END) THEN 0 ELSE raise_error({3}, '23505') END",
+                         column, proposed, skips, quote_text(message));
+    };
     if (upsert.set.empty()) {
-      edits.replace(s.tokens[upsert.action].offset, s.tokens[upsert.action].end(), checking + " 0 END");
+      edits.replace(s.tokens[upsert.action].offset, s.tokens[upsert.action].end(), checking(true));
     } else {
       const std::string found =
           violations(tests_of_change(text, table, reads, "update", false, alias), table, " (USING expression)");
       guard(text, upsert.where, proposed + found + " ELSE", edits);
     }
-    const std::string message = fmt::format("duplicate key value violates a unique constraint of table \"{}\"", table.name);
-    if (!upsert.key.empty())
-      edits.insert(end_of_body(text),
-                   fmt::format(" ON CONFLICT DO {} raise_error({}, '23505') END ", checking, quote_text(message)));
+    if (!upsert.key.empty()) edits.insert(end_of_body(text), fmt::format(" ON CONFLICT DO {} ", checking(false)));
   }
 
   const Schema& schema_;

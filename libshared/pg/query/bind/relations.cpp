@@ -99,6 +99,7 @@ From bind_relation(Binder& binder, const Node& node, Source& source) {
   for (auto& [column, kind] : from.columns) {
     if (kind.type == oid::unknown) kind.type = dynamic;
     source.add(column, kind);
+    if (from.view != nullptr && node["alias"]["colnames"]) source.fields.push_back(column);  // its rows keep their names
   }
   if (source.columns.empty() && !context.awaits_tables && from.shape != From::Shape::common) {
     if (from.view != nullptr) stop("42P17", fmt::format("the columns of view \"{}\" cannot be determined", name), node.offset());

@@ -120,11 +120,14 @@ class ReturningRewrite {
     return found;
   }
 
-  /// The query that applies policies has no rowids by which to tell new rows. The statement's snapshot hides them as well (SN1).
+  /// A partition, and the query that applies policies, have no rowids by which to tell new rows. The statement's snapshot hides them as well (SN1).
   bool relies_on_snapshot() const {
     const auto is_program = [](const sql::Trigger& trigger) { return descriptor_of(trigger).function.has_value(); };
-    return table_.primary_key.empty() && table_.identity.kind == sql::ObjectKind::table && !rewriter_.context.is_stored() &&
-           sql::RowSecurity::of(schema_, table_.name).enabled && sql::allows_snapshot(schema_, table_, {}, is_program);
+    const bool lacks_rowids =
+        table_.identity.kind == sql::ObjectKind::partition ||
+        (table_.identity.kind == sql::ObjectKind::table && sql::RowSecurity::of(schema_, table_.name).enabled);
+    return table_.primary_key.empty() && lacks_rowids && table_.id < sql::temporary_ids && !rewriter_.context.is_stored() &&
+           sql::allows_snapshot(schema_, table_, {}, is_program);
   }
 
   From without_new_rows(const From& from) {
