@@ -65,6 +65,11 @@ bool has_rules(const Schema& schema, const std::string& relation) {
                              [](const sql::Trigger* one) { return one->identity.kind == sql::ObjectKind::rule; });
 }
 
+bool has_triggers(const Schema& schema, const std::string& view) {
+  return std::ranges::any_of(schema.triggers_of(view),
+                             [](const sql::Trigger* one) { return descriptor_of(*one).function.has_value(); });
+}
+
 void pg_class(Rows& out, const Schema& schema) {
   // `of`: the table that an index belongs to, else the same name.
   const auto add = [&](int64_t oid, std::string_view name, std::string_view of, std::string_view kind, size_t columns) {
@@ -117,7 +122,7 @@ void pg_class(Rows& out, const Schema& schema) {
   for (const auto& [id, view] : schema.views) {
     if (!is_relation(view)) continue;
     add(oid_of(id), view.name, view.name, "v", sql::query_of(view).results.size());
-    out.set("reltype, relhasrules", {type_of_composite(view.name), true});
+    out.set("reltype, relhasrules, relhastriggers", {type_of_composite(view.name), true, has_triggers(schema, view.name)});
     set_rights(id);
   }
   for (const auto& [id, view] : schema.types)
