@@ -22,6 +22,7 @@
 #include "pg/define/strict_columns.hpp"
 #include "pg/query/tree/lenient_check.hpp"
 #include "pg/query/tree/null_keys.hpp"
+#include "pg/query/tree/type_rules.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
@@ -294,7 +295,7 @@ class ElementWriter {
       return name + "GENERATED ALWAYS AS (" +
              stored_immutable(clause.in_parentheses(), table_, table_.find_column(column->name)) +
              (column->is_virtual ? ") VIRTUAL" : ") STORED");
-    if (is_kind(node, "FOREIGN")) return name + foreign_key(clause);
+    if (is_kind(node, "FOREIGN")) return name + foreign_key(clause, column);
     if (is_kind(node, "DEFAULT") && column != nullptr) {
       const Part value{clause.text.begin_of(node["raw_expr"]), clause.end};
       return name + "DEFAULT " + default_value({clause.text, node["raw_expr"], value}, column->declared);
@@ -352,7 +353,24 @@ class ElementWriter {
     return out + sql::Uniqueness{.equal_nulls = true}.encode();
   }
 
-  std::string foreign_key(const Clause& clause) const {
+  /// A foreign key compares stored values, and each type of dates and times stores the same moment as another text.
+  void check_key_types(const std::vector<std::string>& own, const sql::Table& parent, const Node& node) const {
+    std::vector<std::string> keys = names_of(node["pk_attrs"]);
+    if (keys.empty())
+      for (const sql::KeyColumn& part : parent.primary_key) keys.push_back(parent.column(part.column)->name);
+    if (keys.empty() && &parent == &table_) keys = key_.empty() ? std::vector{key_column_} : key_;
+    const auto is_moment = [](uint32_t type) { return is_time(type) && type != oid::interval; };
+    for (size_t i = 0; i < std::min(own.size(), keys.size()); ++i) {
+      const sql::Column *const child = table_.find_column(own[i]), *const key = parent.find_column(keys[i]);
+      if (child == nullptr || key == nullptr) continue;
+      const uint32_t from = declared_type(child->type).oid, to = declared_type(key->type).oid;
+      if (from != to && is_moment(from) && is_moment(to))
+        unsupported(fmt::format("a foreign key from {} to {}", queries::words_of(from), queries::words_of(to)), node.offset(),
+                    "give both columns one type");
+    }
+  }
+
+  std::string foreign_key(const Clause& clause, const NewColumn* column) const {
     const Node &node = clause.node, &parent = node["pktable"];
     // The table itself is not in the schema yet. It hides those of its name that are later in the search path.
     const sql::Schema& schema = clause.text.schema();
@@ -371,6 +389,8 @@ class ElementWriter {
     if (!itself && Partition::find(schema, other))
       unsupported("a foreign key that refers to a partition", parent.offset(), "refer to the partitioned table");
     const std::vector<std::string> own = names_of(node["fk_attrs"]);
+    if (const sql::Table* const table = itself ? &table_ : schema.find_table(other))
+      check_key_types(column != nullptr ? std::vector{column->name} : own, *table, node);
     std::vector<size_t> places;
     for (const std::string& name : names_of(node["fk_del_set_cols"])) {
       const size_t place_in_key = std::ranges::find(own, name) - own.begin();

@@ -85,6 +85,9 @@ std::string refers(const ForeignKey& key, const std::vector<ValueView>& values) 
     const bool number = std::holds_alternative<int64_t>(values[i]) || std::holds_alternative<double>(values[i]);
     const bool converts = number && child.affinity < Affinity::numeric && parent.affinity >= Affinity::numeric;  // '1.0' into 1
     std::string value = "?" + std::to_string(i + 1);
+    // SQLite would make a real of a decimal with a point, which rounds it above 2^53.
+    if (child.affinity == Affinity::integer && parent.collation == Collation::decimal && !number)
+      value = fmt::format("CAST({0} AS INTEGER) AND CAST({1} AS TEXT) = {0}", value, quote_name(child.name));
     if (converts) value.insert(0, "CAST(").append(" AS NUMERIC)");
     if (const KeyColumn part = key.parent_part(i); part.collation != child.collation) value += collate_clause(part);
     if (!out.empty()) out += " AND ";

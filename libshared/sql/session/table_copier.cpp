@@ -110,10 +110,10 @@ SqlResult<TableCopier::Children> TableCopier::count_children(const TableRebuild&
   for (const ForeignKey& key : foreign_keys(*schema)) {
     if (key.parent != schema->find_table(table.of) || key.child == key.parent || key.mismatch) continue;
     const auto is_converted = [&](size_t place) { return table.converted.contains(key.parent->columns[place].name); };
-    // A child that has yet to get the parent's new type may store equal values otherwise.
+    // A child that has yet to get the parent's new type may store equal values as other texts. Dates and times do.
     const auto are_alike = [&](size_t own, size_t parents) {
-      const Column &one = key.child->columns[own], &other = key.parent->columns[parents];
-      return same_name(one.type, other.type) || (one.affinity == Affinity::integer && other.affinity == Affinity::integer);
+      const std::string one = to_lower(key.child->columns[own].type), other = to_lower(key.parent->columns[parents].type);
+      return one == other || !(one.starts_with("date") || one.starts_with("time"));
     };
     if (std::ranges::none_of(key.parent_columns, is_converted) ||
         !std::ranges::equal(key.child_columns, key.parent_columns, are_alike))
