@@ -68,7 +68,7 @@ std::vector<TypeRow> built_in_types() {
     row.category = type.category, row.size = type.size, row.element = type.oid == oid::name ? oid::character : type.element;
     if (const Type& array = array_type_of(type.oid); array.element == type.oid) row.array = array.oid;
   }
-  // No value has these, but pg_attribute and pg_proc name them.
+  // pg_attribute and pg_proc name these too.
   out.push_back({24, "regproc", "regproc", 'b', 'N', 4});
   out.push_back({2205, "regclass", "regclass", 'b', 'N', 4});
   out.push_back({2278, "void", "void_", 'p', 'P', 4});

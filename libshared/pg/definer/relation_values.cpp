@@ -7,6 +7,7 @@
 #include "pg/define/names.hpp"
 #include "pg/query/bind/relation_columns.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/default_text.hpp"
 
 namespace ddb::pg {
@@ -15,6 +16,14 @@ namespace {
 
 bool is_refusal_of_row(std::string_view sqlstate) {
   return sqlstate.starts_with("22") || sqlstate.starts_with("23") || sqlstate.starts_with("P0");
+}
+
+bool is_in_foreign_key(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {
+  const size_t place = table.position(column.id);
+  return std::ranges::any_of(sql::foreign_keys(schema), [&](const sql::ForeignKey& key) {
+    return (key.child == &table && std::ranges::count(key.child_columns, place) > 0) ||
+           (key.parent == &table && std::ranges::count(key.parent_columns, place) > 0);
+  });
 }
 
 }  // namespace
@@ -26,7 +35,7 @@ bool RelationValues::exist() {
 }
 
 void RelationValues::rename(const Place& from, const Place& to) {
-  // COPY and DEFAULT store a name as it is written, so one in public may have its schema.
+  // A DEFAULT stores a name as it is written, so one in public may have its schema.
   const std::string usual = shown_place(from, from.schema != "public"), qualified = shown_place(from, true);
   const std::string now = sql::quote_text(shown_place(to, to.schema != "public"));
   const auto schema = with_temporaries();
@@ -48,8 +57,9 @@ void RelationValues::rename(const Place& from, const Place& to) {
                   false);
       };
       // A constraint of another role's table, or the name of a dropped relation in a key, must not stop the rename.
+      // But the two sides of a foreign key change together or not at all.
       const auto done = define::caught([&] { with_rights_on(table, update); });
-      if (done || !is_refusal_of_row(done.error().sqlstate)) must(done);
+      if (done || !is_refusal_of_row(done.error().sqlstate) || is_in_foreign_key(*schema, table, column)) must(done);
       else
         notice(Severity::warning, "01000",
                fmt::format(R"(column "{}" of table "{}" keeps the old name {})", column.name, table.name, usual));

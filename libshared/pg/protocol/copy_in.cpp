@@ -46,14 +46,19 @@ SqlResult<std::vector<const sql::Column*>> copied_columns(const sql::Table& tabl
   return out;
 }
 
-std::string insert_text(const std::string& table, const std::vector<std::string>& columns, size_t rows) {
+std::string insert_text(const std::string& table, const std::vector<std::string>& columns,
+                        const std::vector<bool>& has_relations, size_t rows) {
   std::string out = "INSERT INTO " + sql::quote_name(table) + " (";
   for (size_t i = 0; i < columns.size(); ++i) out += (i == 0 ? "" : ", ") + sql::quote_name(columns[i]);
   if (rows == 0)
     return fmt::format("{}) SELECT {} WHERE 0", out, fmt::join(std::vector<std::string_view>(columns.size(), "NULL"), ", "));
   out += ") VALUES ";
   for (size_t row = 0; row < rows; ++row) {
-    for (size_t i = 0; i < columns.size(); ++i) out += i > 0 ? ",?" : row > 0 ? ",(?" : "(?";
+    for (size_t i = 0; i < columns.size(); ++i) {
+      out += i > 0 ? "," : row > 0 ? ",(" : "(";
+      const size_t number = row * columns.size() + i + 1;
+      out += has_relations[i] ? fmt::format("pg_relation_name(coalesce(to_regclass(?{0}), ?{0}))", number) : "?";
+    }
     out += ')';
   }
   return out;
@@ -204,8 +209,6 @@ SqlResult<void> CopyIn::copy_rows() {
         value = name_of_text(*fields[i]);
       if (value && is_real(copy.types[i]) && !stored_real(*value) && !strictness.allows(sql::Leniency::negative_zero))
         value = stored_real(*std::move(value));
-      if (value && copy.has_relations[i] && fields[i]->starts_with("public."))  // as pg_dump writes it
-        value = std::string{fields[i]->substr(std::string_view{"public."}.size())};
       if (value && !copy.command.binary && has_records(copy.types[i]))
         value = with_stored_times(std::get<std::string>(*value), copy.types[i], *copy.schema, state_.settings.zone());
       if (value) value = fitted(*std::move(value), copy.declared[i]);
@@ -228,7 +231,7 @@ SqlResult<void> CopyIn::insert_copied(bool is_last) {
   if (auto minded = switches_.any() ? switches_.mind(copy.command.table) : SqlResult<void>{}; !minded) return minded;
   NoRows none;
   if (copy.insert.empty() || copy.waiting != copy.batch_rows)
-    copy.insert = insert_text(copy.command.table, copy.columns, copy.waiting);
+    copy.insert = insert_text(copy.command.table, copy.columns, copy.has_relations, copy.waiting);
   auto inserted = executor_.execute_change(copy.insert, copy.values, none,
                                            {.next_part = next, .skips_rules = true, .gives_keys = copy.gives_keys});
   if (!inserted) {

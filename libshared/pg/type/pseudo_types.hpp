@@ -1,4 +1,4 @@
-// Types that tools and functions name, and that no column has, with PostgreSQL's numbers.
+// Types that tools and functions name, and that types() does not list, with PostgreSQL's numbers.
 #pragma once
 
 #include <cstdint>

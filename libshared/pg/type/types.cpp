@@ -155,14 +155,14 @@ constexpr std::array type_table{
 
 /// Names in declarations that are not in the table, or mean something else in SQLite.
 constexpr std::pair<std::string_view, uint32_t> aliases[] = {
-    {"integer", oid::int8},       {"int", oid::int4},           {"serial", oid::int4},          {"serial4", oid::int4},
-    {"bigserial", oid::int8},     {"serial8", oid::int8},       {"smallserial", oid::int2},     {"real", oid::float8},
-    {"double", oid::float8},      {"float", oid::float8},       {"decimal", oid::numeric},      {"char", oid::bpchar},
-    {"character", oid::bpchar},   {"blob", oid::bytea},         {"datetime", oid::timestamp},   {"string", oid::text},
-    {long_numeric, oid::numeric}, {"bit text", oid::bit},       {"varbit text", oid::varbit},   {"money numeric", oid::money},
-    {"point text", oid::point},   {"lseg text", oid::lseg},     {"path text", oid::path},       {"box text", oid::box},
-    {"line text", oid::line},     {"circle text", oid::circle}, {"polygon text", oid::polygon}, {"hstore text", oid::hstore},
-    {"ltree text", oid::ltree},   {"lquery text", oid::lquery},
+    {"integer", oid::int8},      {"int", oid::int4},          {"serial", oid::int4},           {"serial4", oid::int4},
+    {"bigserial", oid::int8},    {"serial8", oid::int8},      {"smallserial", oid::int2},      {"real", oid::float8},
+    {"double", oid::float8},     {"float", oid::float8},      {"decimal", oid::numeric},       {"char", oid::bpchar},
+    {"character", oid::bpchar},  {"blob", oid::bytea},        {"datetime", oid::timestamp},    {"string", oid::text},
+    {long_numeric, oid::numeric}, {"bit text", oid::bit},     {"varbit text", oid::varbit},  {"money numeric", oid::money},
+    {"point text", oid::point},  {"lseg text", oid::lseg},    {"path text", oid::path},        {"box text", oid::box},
+    {"line text", oid::line},    {"circle text", oid::circle}, {"polygon text", oid::polygon}, {"hstore text", oid::hstore},
+    {"ltree text", oid::ltree},  {"lquery text", oid::lquery},
 };
 
 /// A declaration whose name has lost its collation. Its literal has the fields of an interval.
@@ -187,8 +187,7 @@ uint32_t made_range_of(const Words& words) {
   if (words.numbers.empty()) return oid::unknown;
   const auto named = [&](std::string_view word) {
     const bool is = words.name.starts_with(word) && words.name.size() > word.size();
-    return is ? type_of_made_range(std::string_view{words.name}.substr(word.size() + 1),
-                                   static_cast<uint32_t>(words.numbers.front()))
+    return is ? type_of_made_range(std::string_view{words.name}.substr(word.size() + 1), static_cast<uint32_t>(words.numbers.front()))
               : uint32_t{oid::unknown};
   };
   const uint32_t array = named(range_array_word);
@@ -196,12 +195,10 @@ uint32_t made_range_of(const Words& words) {
 }
 
 uint32_t named(std::string_view name) {
-  if (name.starts_with(enumeration_word) && name.size() > enumeration_word.size())
-    return type_of_enumeration(name.substr(enumeration_word.size() + 1));
+  if (name.starts_with(enumeration_word) && name.size() > enumeration_word.size()) return type_of_enumeration(name.substr(enumeration_word.size() + 1));
   if (name.starts_with(enumeration_array_word) && name.size() > enumeration_array_word.size())
     return type_of_enumeration(name.substr(enumeration_array_word.size() + 1)) - enumeration_arrays;
-  if (name.starts_with(composite_word) && name.size() > composite_word.size())
-    return type_of_composite(name.substr(composite_word.size() + 1));
+  if (name.starts_with(composite_word) && name.size() > composite_word.size()) return type_of_composite(name.substr(composite_word.size() + 1));
   if (name.starts_with(composite_array_word) && name.size() > composite_array_word.size())
     return type_of_composite(name.substr(composite_array_word.size() + 1)) - composite_arrays;
   for (const auto& [alias, type] : aliases) {
@@ -347,15 +344,14 @@ std::string as_declared(std::string_view words) {
 }
 
 std::string with_order(std::string declaration) {
-  if (declaration == "json" || declaration == "jsonb" || declaration == "name")
-    return declaration.append(sql::text_affinity_suffix);
+  if (declaration == "json" || declaration == "jsonb" || declaration == "name") return declaration.append(sql::text_affinity_suffix);
   if (declaration == type_of(oid::citext).name) return std::move(declaration) + " COLLATE NOCASE";
   return declaration.starts_with(long_numeric) ? std::move(declaration) + " COLLATE decimal" : std::move(declaration);
 }
 
 std::string made_name(std::string_view declared) {
-  static constexpr std::array words{enumeration_word, enumeration_array_word, composite_word, composite_array_word,
-                                    range_word,       range_array_word};
+  static constexpr std::array words{enumeration_word,     enumeration_array_word, composite_word,
+                                    composite_array_word, range_word,             range_array_word};
   const sql::WrittenType type = sql::WrittenType::of(declared);
   if (std::ranges::count(words, type.first) == 0) return {};
   return sql::unquote(type.second) + (type.first.contains("_array_") ? "[]" : "");
@@ -380,8 +376,7 @@ std::string type_words(uint32_t type, int32_t modifier) {
     if (!interval_fields(modifier).empty()) (out += ' ') += interval_fields(modifier);
     return interval_places(modifier) > 6 ? out : out + "(" + std::to_string(interval_places(modifier)) + ")";
   }
-  if (is_time(type) && modifier >= 0)
-    return out.insert(std::min(out.find(' '), out.size()), "(" + std::to_string(modifier) + ")");
+  if (is_time(type) && modifier >= 0) return out.insert(std::min(out.find(' '), out.size()), "(" + std::to_string(modifier) + ")");
   if (modifier < 4) return out;
   if (type == oid::numeric) return out + "(" + std::to_string(number >> 16) + "," + std::to_string(signed_scale(number)) + ")";
   return out + "(" + std::to_string(number) + ")";

@@ -298,6 +298,16 @@ TEST_CASE("COPY in, text and CSV") {
   CHECK(talk.sql("SELECT a, b FROM t WHERE a > 3") == "T a:23,b:25\nD 4|x,\"y\"\n\nD 5|NULL\nD 6|\nC SELECT 3\nZ I\n");
 }
 
+TEST_CASE("COPY finds the relation of a regclass column by search_path") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE SCHEMA shop; CREATE TABLE item (n int); CREATE TABLE shop.item (n int)"));
+  REQUIRE(does(talk, "CREATE TABLE t (a int PRIMARY KEY, rel regclass, b int); SET search_path = shop, public"));
+  CHECK(talk.sql("COPY t FROM STDIN") == "G\n");
+  CHECK(talk.ask(message('d', "1\titem\t4\n2\tpublic.item\t5\n3\t\\N\t6\n") + message('c')) == "C COPY 3\nZ I\n");
+  REQUIRE(does(talk, "RESET search_path"));
+  CHECK(talk.sql("SELECT * FROM t").contains("D 1|shop.item|4\nD 2|item|5\nD 3|NULL|6\n"));
+}
+
 TEST_CASE("COPY fires no rule") {
   Talk talk;
   REQUIRE(does(talk,

@@ -236,7 +236,8 @@ Value convert(Binder& binder, Value value, uint32_t type) {
   const uint32_t from = value.type();
   if (from == type || (is_record(from) && type == oid::record)) return value;
   if (value.op == Op::null && value.form == Form::null) return value.kind = {.type = type}, value;
-  if ((type == regclass || type == oid::oid || is_integer(type) || type == oid::text) && is_relation_column(binder, value))
+  const bool is_shown = type == oid::text && follows_path(binder.context);
+  if ((type == regclass || type == oid::oid || is_integer(type) || is_shown) && is_relation_column(binder, value))
     return convert(binder, as_relation(value), type);
   if (type == dynamic || from == dynamic) return conversion(value, {.type = type});
   if (value.form == Form::untyped) return typed_literal(binder, std::move(value), type);

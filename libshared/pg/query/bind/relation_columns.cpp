@@ -28,17 +28,22 @@ bool is_relation_column(const Binder& binder, const Value& value) {
   return value.kind.place <= std::ssize(columns) && holds_relations(columns[static_cast<size_t>(value.kind.place) - 1]);
 }
 
+bool follows_path(const Context& context) { return !context.view && context.alias_prefix.empty(); }
+
 Value as_relation(const Value& column) {
   const Value in_public = call("to_regclass", regclass, {call("printf", oid::text, {"public.%s", column})});
   return call("coalesce", regclass, {in_public, call("to_regclass", regclass, {column}), column});
 }
 
 void compare_as_relations(Binder& binder, Value& one, Value& other) {
-  if (one.type() != dynamic || binder.context.is_stored() || binder.context.is_loose()) return;
-  if (other.type() == regclass) return void(one = as_relation(one));
+  if (binder.context.is_stored() || binder.context.is_loose()) return;
+  if (one.type() == regclass && is_string(other.type())) other = found_by_path(binder, std::move(other));
+  if (one.type() != dynamic) return;
+  if (other.type() == regclass) return void(one = once(binder, one, as_relation));
   if (!is_relation_column(binder, one)) return;
-  if (other.type() == oid::unknown && other.form != Form::null) other = found_by_path(binder, std::move(other));
-  else if (is_relation_column(binder, other)) other = as_relation(other);
+  const bool is_name = other.type() == oid::unknown && other.form != Form::null && follows_path(binder.context);
+  if (is_name) other = found_by_path(binder, std::move(other));
+  else if (is_relation_column(binder, other) && follows_path(binder.context)) other = as_relation(other);
   else if (other.type() != oid::oid) return;
   one = as_relation(one);
 }

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "pg/query/bind/partitions.hpp"
-#include "pg/query/bind/relation_columns.hpp"
 #include "pg/query/bind/resolutions.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/numbering/sequence.hpp"
@@ -109,8 +108,6 @@ From bind_relation(Binder& binder, const Node& node, Source& source) {
   if (context.resolutions != nullptr && (from.table != nullptr || from.view != nullptr))
     context.resolutions->add_relation(&node, from.table != nullptr ? from.table->name : from.view->name, source);
   if (means_no_rows(node, from.table)) return emptied_source(from, source);
-  for (Column& column : source.columns)  // other clients read a view, and lack the functions
-    if (!context.view && is_relation_column(binder, column.value)) column.value = as_relation(column.value), source.stars.clear();
   return from;
 }
 

@@ -8,6 +8,7 @@
 #include "pg/parse/dialect_marks.hpp"
 #include "pg/query/bind/containers.hpp"
 #include "pg/query/bind/conversions.hpp"
+#include "pg/query/bind/relation_columns.hpp"
 #include "pg/query/bind/result_name.hpp"
 #include "pg/query/bind/variables.hpp"
 #include "pg/query/tree/walk.hpp"
@@ -96,6 +97,16 @@ std::vector<Target> result_columns(const Select& select, const SourceId& id) {
   return out;
 }
 
+/// A regclass column stores a name, and a query returns the relation. A star would return the name.
+void return_relations(const Binder& binder, std::vector<Target>& targets) {
+  const auto is_relation = [&](const Target& target) { return is_relation_column(binder, target.value); };
+  if (!follows_path(binder.context) || std::ranges::none_of(targets, is_relation)) return;
+  for (Target& target : targets) {
+    target.star_size = 0;
+    if (is_relation(target)) target.value = as_relation(target.value);
+  }
+}
+
 }  // namespace
 
 std::vector<Target> bind_targets(Binder& binder, const Node& list, Scope& scope) {
@@ -121,6 +132,7 @@ std::vector<Target> bind_targets(Binder& binder, const Node& list, Scope& scope)
     }
   }
   scope.results = results;
+  return_relations(binder, out);
   return out;
 }
 
