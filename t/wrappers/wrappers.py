@@ -480,11 +480,18 @@ class Uncommitted(Wrapper):
 
 class Locking(Wrapper):
     refusal = "a statement locks .* rows of this table at most"
+    volatile_functions = frozenset()  # without ddb.strict, SKIP LOCKED runs them again
+
+    def after(self, run, text, outcome):
+        words = sql.words(text)
+        if words[:1] == ["create"] and "function" in words[:4] and not {"stable", "immutable"}.intersection(words):
+            self.volatile_functions |= {sql.words(text.partition("(")[0])[-1]}
 
     def rewrite(self, run, text):
         if sql.verb(text) in ("SELECT", "WITH") and sql.uses_rows(text) and sql.is_query(text) and run.named_tables(text):
             strength = run.random.choice(["UPDATE", "NO KEY UPDATE", "SHARE", "KEY SHARE"])
-            return f"{sql.without_comments(text)} FOR {strength}{run.random.choice([''] * 6 + [' NOWAIT', ' SKIP LOCKED'])}"
+            waits = [""] * 6 + [" NOWAIT"] + [" SKIP LOCKED"] * self.volatile_functions.isdisjoint(sql.words(text))
+            return f"{sql.without_comments(text)} FOR {strength}{run.random.choice(waits)}"
 
 
 def sqlite_in(folder):

@@ -392,7 +392,11 @@ std::optional<int64_t> find_relation(const Call& call, std::string_view name) {
 std::optional<std::string> shown_relation(const Call& call, int64_t number) {
   const auto schema = call.schema();
   const auto name = relation_name(*schema, number);
-  return name ? std::optional{shown_place(place_of(*schema, *name), !is_in_path(call, *schema, *name))} : std::nullopt;
+  if (!name) return std::nullopt;
+  // A path without public, as that of pg_dump, finds such a relation only by a leniency that PostgreSQL lacks.
+  const Place place = place_of(*schema, *name);
+  const bool is_beyond = place.schema == "public" && find_system_relation(number) == nullptr && !looks_in_public(call);
+  return shown_place(place, is_beyond || !is_in_path(call, *schema, *name));
 }
 bool is_visible(const Call& call) {
   if (const SystemRelation* const system = find_system_relation(call.integer(0))) return system->schema == "pg_catalog";

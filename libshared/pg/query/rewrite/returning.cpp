@@ -11,6 +11,7 @@
 #include "pg/query/tree/walk.hpp"
 #include "sql/parse/effects.hpp"
 #include "sql/schema_text/firing_triggers.hpp"
+#include "sql/schema_text/partition_tree.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -121,17 +122,23 @@ class ReturningRewrite {
   }
 
   /// A partition, and the query that applies policies, have no rowids by which to tell new rows. The statement's snapshot hides them as well (SN1).
-  bool relies_on_snapshot() const {
+  bool relies_on_snapshot(size_t offset) const {
     const auto is_program = [](const sql::Trigger& trigger) { return descriptor_of(trigger).function.has_value(); };
     const bool lacks_rowids =
         table_.identity.kind == sql::ObjectKind::partition ||
         (table_.identity.kind == sql::ObjectKind::table && sql::RowSecurity::of(schema_, table_.name).enabled);
-    return table_.primary_key.empty() && lacks_rowids && table_.id < sql::temporary_ids && !rewriter_.context.is_stored() &&
-           sql::allows_snapshot(schema_, table_, {}, is_program);
+    if (!table_.primary_key.empty() || !lacks_rowids || table_.id >= sql::temporary_ids || rewriter_.context.is_stored())
+      return false;
+    const sql::Table* const root = schema_.find_table(sql::root_of(schema_, table_.name));
+    const bool has_snapshot = sql::allows_snapshot(schema_, root != nullptr ? *root : table_, {}, is_program);
+    if (!has_snapshot && table_.identity.kind == sql::ObjectKind::partition)
+      unsupported("reading a partition without a primary key in RETURNING of its INSERT, below a table with rules", offset,
+                  "read it in a statement of its own");
+    return has_snapshot;
   }
 
   From without_new_rows(const From& from) {
-    if (!shows_changed_rows(from) || relies_on_snapshot()) return mapped(from, without_new_rows_);
+    if (!shows_changed_rows(from) || relies_on_snapshot(from.offset)) return mapped(from, without_new_rows_);
     if (from.shape == From::Shape::common)
       unsupported("RETURNING of an INSERT from a part of WITH that reads the changed table", from.offset, "read the table there");
     if (from.table == nullptr || (change_.upsert && !change_.upsert->assignments.empty()))
