@@ -199,6 +199,18 @@ class Lockstep:
         peers = self.ask_peer("SELECT lastval()")
         return bool(peers) and peers != self.on_trial(self.ours, lambda: self.ours.send("SELECT lastval()"), lambda _: False).rows
 
+    def has_left_a_gap(self, text):
+        """In SQLite's dialect, ddb may skip automatic rowids. A table then has as many rows as the peer's, with larger keys."""
+        if self.is_postgresql or not sql.is_change(text) or not any(wrapper.leaves_gaps for wrapper in self.wrappers):
+            return False
+        listing = "SELECT t.name, c.name FROM sqlite_schema t, pragma_table_info(t.name) c WHERE pk AND c.type LIKE 'integer'"
+        for table, key in self.ask_peer(listing) if {"insert", "replace"}.intersection(sql.words(text)) else []:
+            query = f'SELECT count(*), total("{key[1:-1]}") FROM "{table[1:-1]}"'
+            for ours, peers in zip(self.ours.send(query).rows, self.peer.send(query).rows):
+                if ours[0] == peers[0] and float(ours[1]) > float(peers[1]):
+                    return True
+        return False
+
     def columns(self, table):
         if self.is_postgresql:
             listing = "SELECT quote_ident(attname) FROM pg_attribute WHERE attnum > 0 AND NOT attisdropped AND attgenerated = ''"

@@ -95,7 +95,7 @@ class Examination:
                     else:
                         differ = agree(text, alone.ours, alone.peers) and not agree(text, outcome.ours, outcome.peers)
                         have_parted = differ and (not sql.is_query(text) or run.peer.in_transaction or outcome.ours.state == LOST)
-                    if have_parted:
+                    if have_parted or (found != "fault" and run.has_left_a_gap(text)):
                         counts["changed"] += len(plain) - number - 1
                         break
             except (Fault, ConnectionError) as fault:
@@ -106,7 +106,10 @@ class Examination:
         self.check_processes(script, label)
 
     def is_listed(self, script, names, text):
-        return any(own == script.name and names.intersection(wrappers) and part in text for own, wrappers, part in self.listed)
+        return any(
+            fnmatch.fnmatchcase(script.name, pattern) and names.intersection(wrappers) and part in text
+            for pattern, wrappers, part in self.listed
+        )
 
     def check_processes(self, script, label):
         if dead := self.cluster.dead():

@@ -18,6 +18,7 @@ class Wrapper:
     """Each pass has its own copy. `share` is the least part of the statements that must have been judged under it."""
 
     changes_rows = False
+    leaves_gaps = False  # between automatic rowids
     refusal = None  # a pattern of the messages with which ddb refuses a statement because of it, if the SQLSTATE is not 0A000
 
     def __init__(self, name, share, *, only=None, needs=(), **options):
@@ -507,6 +508,7 @@ DUMP_AND_LOAD = (
     "ddb-route --database {database} -c 'GRANT USAGE ON SCHEMA public TO PUBLIC' && "
     "ddb-dump --database {database} | ddb-route --database {copy}"
 )
+BACKUP_AND_RESTORE = "ddb-backup full backup && ddb-backup restore --database {database} --as {copy} backup"
 IDLE_FUNCTION = "CREATE FUNCTION public.idle() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RETURN coalesce(new, old); END $$"
 
 
@@ -528,15 +530,13 @@ WRAPPERS = [
     Setting("owner", 0.5, fields={"user": "wrapped_owner"}),
     Setting("login", 0.5, needs=["owner"], fields={"wants_password": True}),
     OnEachTable("policy", 0.2, only=POSTGRESQL, needs=["owner"], steps={POSTGRESQL: POLICY}),
-    OnEachTable("before-trigger", 0.2, first={POSTGRESQL: [IDLE_FUNCTION]}, steps=idle_triggers("BEFORE")),
+    OnEachTable("before-trigger", 0.2, first={POSTGRESQL: [IDLE_FUNCTION]}, steps=idle_triggers("BEFORE"), leaves_gaps=True),
     OnEachTable("after-trigger", 0.2, first={POSTGRESQL: [IDLE_FUNCTION]}, steps=idle_triggers("AFTER")),
     Interlude("pg_dump", 0.2, only=POSTGRESQL, act=pg_dump(into_postgresql=False)),
     Interlude("pg_dump-into-postgresql", 0.2, only=POSTGRESQL, act=pg_dump(into_postgresql=True)),
     Interlude("ddb-dump", 0.2, act=copy_by(DUMP_AND_LOAD)),
-    Interlude(
-        "backup", 0.2, act=copy_by("ddb-backup full backup && ddb-backup restore --database {database} --as {copy} backup")
-    ),
-    Interlude("template", 0.2, act=copy_by(None)),
+    Interlude("backup", 0.2, act=copy_by(BACKUP_AND_RESTORE), leaves_gaps=True),
+    Interlude("template", 0.2, act=copy_by(None), leaves_gaps=True),
     Interlude("restart", 0.2, act=lambda run: run.cluster.restart()),
     Interlude("split", 0.2, act=split),
     SecondConnection("second-connection", 0.4),
