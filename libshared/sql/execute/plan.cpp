@@ -469,6 +469,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   LoadedOnce once = head.kind != StatementKind::insert ? VolatileCalls{db_, *schema_, s}.loaded_once(head.dml) : LoadedOnce{};
   if (head.kind != StatementKind::insert && plan.reads_temporary && temporary_.has_view()) once.rows = true;
   once.rows |= may_choose_otherwise(s, head.dml, {table, *schema_, &temporary_}, plan.has_snapshot);
+  if (is_one_row_) once = {};  // its row is chosen already, and no load may run that would note it
   if (once.rows) {  // SQLite judges the whole statement, which is about to be taken apart
     Edits whole = rewrite_dml(s, head, table, edits, Place::top).edits;
     if (auto judged = prepare(s, whole); !judged) return std::unexpected(refused(head.dml, s, table, judged.error()));
