@@ -62,7 +62,8 @@ Result<void> take_away_what_speaks_of(const Table& table, const Schema& schema, 
 
 std::string free_name(const Table& table, const Schema& schema) {
   std::string name = table.name + "_new";
-  while (schema.find_table(name) != nullptr || schema.find_object(name) != nullptr) name += "_";
+  while (schema.find_table(name) != nullptr || schema.find_object(name) != nullptr || schema.find_index(name) != nullptr)
+    name += "_";
   return name;
 }
 
