@@ -8,6 +8,7 @@
 #include "pg/define/names.hpp"
 #include "pg/define/partition_parts.hpp"
 #include "pg/define/stored_expression.hpp"
+#include "pg/define/table_elements.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/types.hpp"
@@ -60,6 +61,7 @@ class PartitionTables {
     for (const size_t position : partition.positions_in(root_))
       append(columns, add_column(table, position, partition, filled, is_detached));
     table.sql = fmt::format("CREATE TABLE {} ({}{})", sql::quote_name(table.name), columns, constraints);
+    if (!root_.primary_key.empty() && partition.id < sql::temporary_ids) name_primary_key(table);
     if (is_detached && partition.id >= sql::temporary_ids) table.sql.insert(table.sql.find(' '), " TEMP");
     if (descriptor_of(root_).is_typed) table.sql = sql::with_typed_mark(std::move(table.sql));
     return table;
@@ -85,6 +87,16 @@ class PartitionTables {
       texts_.emplace_back(edits.apply(s.tokens[column.tokens.first].offset, s.tokens[column.tokens.last].offset),
                           value.empty() ? "" : s.cut(value));
     }
+  }
+
+  /// A partition that was detached and renamed keeps the name of its key, so its successor needs another.
+  void name_primary_key(sql::Table& table) const {
+    const std::string name = key_names_.numbered(table.name);
+    if (name.empty()) return;
+    const sql::TableDescriptor::Key key = sql::TableDescriptor::decode(table.sql).primary_key();
+    if (key.tokens.empty() || !key.name.empty()) return;
+    const size_t place = sql::parse_statement(table.sql).tokens[key.tokens.first].offset;
+    table.sql.insert(place, "CONSTRAINT " + sql::quote_name(name) + " ");
   }
 
   /// Returns the column's text.
@@ -132,6 +144,7 @@ class PartitionTables {
 
   const sql::Schema& schema_;
   const sql::Table& root_;
+  const define::KeyNames key_names_{schema_};
   sql::Table bare_;  // what all partitions share
   std::vector<OwnConstraint> constraints_;
   std::vector<std::pair<std::string, std::string>>

@@ -150,12 +150,18 @@ class ElementWriter {
     return is_free ? unique.name : beside(schema_, table_.name, unique.name);
   }
 
+  /// Of a primary key that is given none; empty: it has the usual one.
+  std::string key_name() {
+    const std::string cut = cut_name(table_.name + "_pkey");
+    return cut.empty() && !is_temporary() ? KeyNames{schema_}.numbered(table_.name) : cut;
+  }
+
   /// Of a constraint that stands in the table's text; empty: it needs none.
   std::string stated_name(const Node& node, const NewColumn* column) {
     const std::string_view given = node["conname"].text();
     if (place_of(schema_, given).name != given) return beside(schema_, table_.name, given);
     if (!given.empty() || !strictness_.is_of_client()) return std::string{given};
-    if (is_kind(node, "PRIMARY")) return cut_name(table_.name + "_pkey");
+    if (is_kind(node, "PRIMARY")) return key_name();
     if (is_kind(node, "CHECK")) return cut_name(usual_check_name(table_.name, node["raw_expr"]));
     if (!is_kind(node, "FOREIGN")) return {};
     const std::vector<std::string> columns = column != nullptr ? std::vector{column->name} : names_of(node["fk_attrs"]);
@@ -472,7 +478,8 @@ class ElementWriter {
       return out;
     };
     if (!table.primary_key.empty())
-      out_.constraints.push_back("PRIMARY KEY (" + key_list(table, names(table.primary_key)) +
+      out_.constraints.push_back(constraint_name(is_temporary() ? "" : KeyNames{schema_}.numbered(table_.name)) +
+                                 "PRIMARY KEY (" + key_list(table, names(table.primary_key)) +
                                  descriptor_of(table).primary_key().words.encode() + ")");
     for (const sql::Index& index : table.indexes) {
       const sql::IndexDescriptor& declared = descriptor_of(index);
@@ -505,6 +512,24 @@ class ElementWriter {
 };
 
 }  // namespace
+
+KeyNames::KeyNames(const sql::Schema& schema) : schema_{schema} {
+  for (const auto& [id, table] : schema.tables) {
+    if (table.primary_key.empty()) continue;
+    if (const std::string& name = descriptor_of(table).primary_key().name; !name.empty())
+      tables_.emplace(beside(schema, table.name, sql::name_within(table, name)), table.name);
+  }
+}
+
+std::string KeyNames::numbered(const std::string& table) const {
+  const std::string usual = table + "_pkey";
+  const std::string name = free_name(usual, [&](const std::string& one) {
+    if (const auto key = tables_.find(one); key != tables_.end()) return key->second != table;
+    const sql::Table* const indexed = schema_.find_table_of_index(one);
+    return indexed != nullptr ? indexed->name != table : has_relation(schema_, one);
+  });
+  return name == usual ? "" : name;
+}
 
 std::string Unique::usual_name(const std::string& table) const {
   std::string out = table;

@@ -1,6 +1,7 @@
 // Translates the columns and constraints of a table. Errors are thrown, as text.hpp says.
 #pragma once
 
+#include <map>
 #include <span>
 #include <string>
 #include <vector>
@@ -52,5 +53,17 @@ Elements table_elements(const sql::Schema& schema, std::span<const Element> elem
 std::string usual_check_name(const std::string& table, const Node& expression);
 /// `name`, or with the lowest number behind it that no index has, nor any of `others`.
 std::string free_index_name(const sql::Schema& schema, const std::string& name, const std::vector<std::string>& others = {});
+
+/// Chooses the names of primary keys. A renamed table keeps that of its key, so the next table of that name needs another.
+class KeyNames {
+ public:
+  explicit KeyNames(const sql::Schema& schema);
+  /// The stored name for this table's key, such as item_pkey1; empty: the usual one is free.
+  std::string numbered(const std::string& table) const;
+
+ private:
+  const sql::Schema& schema_;
+  std::map<std::string, std::string> tables_;  // by the declared names of their keys, each with its table's schema
+};
 
 }  // namespace ddb::pg::define
