@@ -2,9 +2,11 @@
 
 #include <algorithm>
 
+#include "pg/define/names.hpp"
 #include "pg/define/shown_expression.hpp"
 #include "pg/define/stored_expression.hpp"
 #include "pg/parse/folding.hpp"
+#include "pg/query/bind/relation_columns.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/sqlite_forms.hpp"
 #include "pg/translate/expression_words.hpp"
@@ -13,6 +15,7 @@
 #include "pg/type/decimal.hpp"
 #include "pg/type/defaults.hpp"
 #include "sql/numbering/sequence.hpp"
+#include "sql/parse/written_names.hpp"
 #include "sql/row/query.hpp"
 #include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/expression_text.hpp"
@@ -53,6 +56,7 @@ class DefaultWriter {
     if (value_.node.is("ColumnRef")) return value_.text.words(value_.part);  // to SQLite such a name is a text
     if (const auto moment = fixed_moment(sql::to_lower(literal()["sval"].text()), kind_.type, value_.text.reading()))
       return default_value(sole_expression({"SELECT " + sql::quote_text(*moment), value_.text}), column_.type);
+    if (auto relation = stored_relation()) return *std::move(relation);
     const auto exact = attempt(Stored::exactly, &column_);
     if (!exact) return after_refusal(exact.error());
     if (auto word = shared_form(exact->bound)) return *std::move(word);
@@ -69,6 +73,19 @@ class DefaultWriter {
 
  private:
   const Node& literal() const { return without_cast(value_.node); }
+
+  /// What a column of the type regclass stores for a literal, whatever the search path is later. nullopt: it names no relation.
+  std::optional<std::string> stored_relation() const {
+    if (!queries::holds_relations(column_) || !literal()["sval"]) return std::nullopt;
+    const sql::Schema& schema = value_.text.schema();
+    const sql::WrittenName written = sql::WrittenName::of(literal()["sval"].text());
+    const std::string stored = value_.text.existing(written.schema, written.name);
+    const Place place = place_of(schema, stored);
+    const bool exists = has_relation(schema, stored) || schema.find_index(stored) != nullptr ||
+                        sql::find_sequence(schema, sql::quote_name(stored));
+    if (!exists || !written.rest.empty() || place.schema == temporary_schema) return std::nullopt;
+    return sql::quote_text(shown_place(place, place.schema != "public"));
+  }
 
   std::string source() const { return settled_words(value_, {}, &column_); }
 
