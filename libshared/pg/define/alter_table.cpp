@@ -78,6 +78,21 @@ void check_no_equal_nulls(const sql::Table& table, const std::string& name, bool
                   "drop the index or constraint first, and create it again afterwards");
 }
 
+/// Refuses a type that cannot take the numbers of the column's identity or sequence.
+void check_takes_numbers(const sql::Table& table, const sql::Column& column, uint32_t to, const sql::Strictness& strictness) {
+  const bool is_key = column.id == table.rowid_alias;
+  if (sql::identity_of(column) != sql::Identity::none) {
+    if (!is_integer(to) && (is_key || !strictness.allows(sql::Leniency::column_clauses)))
+      stop("22023", "identity column type must be smallint, integer, or bigint");
+    return;
+  }
+  // A key that was created without ddb.strict may have been declared as a plain integer.
+  const bool draws = is_key ? sql::key_sequence_of(table).is_strict && column.default_sql != dropped_key_default
+                            : is_integer(declared_type(column.type).oid) && !sql::drawn_by(column).empty();
+  if (draws && !converts_itself(oid::int8, to) && !strictness.allows(sql::Leniency::default_type))
+    stop("42804", "default for column \"" + column.name + "\" cannot be cast automatically to type " + type_words(to, -1));
+}
+
 /// What has to follow an AlterTableCmd once the table is changed.
 std::optional<Definition::Step> step_after(const Text& text, const Node& change, const sql::Table& table) {
   const std::string_view kind = change["subtype"].text();
@@ -328,6 +343,21 @@ void TableChanges::retype(const Text& text, const Node& node, Part part) {
   const Node &type = node["def"]["typeName"], &collation = node["def"]["collClause"], &value = node["def"]["raw_default"];
   const std::string name{node["name"].text()}, declared = declaration(text, type, collation);
   const auto found = std::ranges::find_if(table.columns, [&](const sql::Column& one) { return sql::same_name(one.name, name); });
+  if (!retyping_) retyping_.emplace(Retyping{}).place = command_.actions.size();
+  if (const uint32_t wanted = declared_type(declared).oid; found != table.columns.end()) {
+    check_takes_numbers(table, *found, wanted, text.reading().strictness);
+    // SQLite numbers only an INTEGER key, and lets any other be NULL.
+    if (found->id == table.rowid_alias && !is_integer(wanted)) {
+      if (found->default_sql != dropped_key_default && converts_itself(oid::int8, wanted) &&
+          (table.id < temporary_ids || table.autoincrement)) {
+        std::ranges::move(with_own_sequence(schema_, table), std::back_inserter(retyping_->keeping));
+        found->default_sql = drawing_default(sql::key_sequence_name(schema_, table), sql::Identity::none);
+        end_numbering({});
+      } else {
+        pass("ALTER COLUMN " + plain_name(name) + " SET NOT NULL");
+      }
+    }
+  }
   sql::Column column =
       found == table.columns.end() ? sql::Column{.name = name, .type = declared, .default_sql = {}, .missing = {}} : *found;
   const DeclaredType from = declared_type(declaration_of(table, column)), to = declared_type(declared);
@@ -337,7 +367,6 @@ void TableChanges::retype(const Text& text, const Node& node, Part part) {
       "ALTER COLUMN " + plain_name(name) + " TYPE " +
       (counts ? "INTEGER" + (to.oid == oid::int8 ? "" : key_mark(to.oid)) : with_collation(declared, collation)) +
       sql::collate_clause(key_order(schema_, kind_of(declared, true)));
-  if (!retyping_) retyping_.emplace(Retyping{}).place = command_.actions.size();
   if (column.id != 0 && !retyping_->types.emplace(column.id, column.type).second)
     stop("0A000", fmt::format("cannot alter type of column \"{}\" twice", name));
   if (column.id != 0 && !counts) leave_type(text, column, declared);
