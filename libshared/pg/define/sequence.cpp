@@ -3,9 +3,11 @@
 
 #include <fmt/format.h>
 
+#include "pg/define/names.hpp"
 #include "pg/define/refusals.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/scan.hpp"
+#include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/partition_tree.hpp"
 
 namespace ddb::pg::define {
@@ -67,6 +69,25 @@ std::vector<std::string> replacement_of(const sql::Table& old, const sql::Sequen
   return out;
 }
 
+/// True if OWNED BY gives the sequence of this table's key to another column.
+bool leaves_key(const Text& text, const Node& options, const sql::Table& keyed) {
+  for (const Node& option : options) {
+    const Node& names = option["arg"];
+    if (option["defname"].text() != "owned_by" || names.size() < 2) continue;
+    const std::string name = text.named(names, 1), column{names.back().text()};
+    const sql::Table* const owner = text.schema().find_table(name);
+    if (owner == nullptr) stop("42P01", is_missing("relation", name));
+    if (owner->find_column(column) == nullptr)
+      stop("42703", fmt::format(R"(column "{}" of relation "{}" does not exist)", column, name));
+    if (owner->identity.schema != keyed.identity.schema)
+      stop("55000", "sequence must be in same schema as table it is linked to");
+    if (sql::identity_of(numbering_key(keyed)) != sql::Identity::none && owner->id != keyed.id)
+      stop("0A000", "cannot change ownership of identity sequence");
+    return owner->id != keyed.id || owner->find_column(column)->id != keyed.rowid_alias;
+  }
+  return false;
+}
+
 }  // namespace
 
 std::vector<std::string> with_own_sequence(const sql::Schema& schema, const sql::Table& table,
@@ -75,7 +96,8 @@ std::vector<std::string> with_own_sequence(const sql::Schema& schema, const sql:
   if (table.id >= sql::temporary_ids) unsupported("this change of the serial key of a temporary table", "create the table anew");
   const std::string before = sql::key_sequence_name(schema, table);
   if (name.empty()) name = before;
-  const std::string made = name + "_new";
+  const std::string made =
+      free_name(name + "_new", [&](const std::string& one) { return !sql::stored_spelling(schema, one).empty(); });
   const auto go_on = [&](const std::string& from) {
     return fmt::format(
         "SELECT setval({}, n) FROM (SELECT max(coalesce(sequence_last_value({}), 0), coalesce(max({}), 0)) AS n "
@@ -233,6 +255,13 @@ SequenceCommand sequence_command(const Text& text, const Node& root) {
       return {.sequence = name,
               .script = {"ALTER SEQUENCE",
                          replacement_of(*found->table, wanted, options.values.at("restart").value_or(wanted.start))}};
+  // The counter of a key ends with its table, so it has to become a sequence of its own.
+  if (found->of_key() && leaves_key(text, root["options"], *found->table))
+    if (const sql::Sequence wanted = options.sequence(sequence_of_key(*found->table)); counts_as_key(wanted)) {
+      std::vector<std::string> statements = with_own_sequence(text.schema(), *found->table, wanted);
+      std::ranges::move(options.changes(text.schema(), *found), std::back_inserter(statements));
+      return {.sequence = name, .script = {"ALTER SEQUENCE", statements}, .restarts = options.values.contains("restart")};
+    }
   return {.sequence = name,
           .conditional = conditional,
           .script = {"ALTER SEQUENCE", options.changes(text.schema(), *found)},
@@ -261,13 +290,8 @@ std::vector<std::string> renamed_sequence(const sql::Schema& schema, const sql::
       const std::string drawn = sql::drawn_by(column);
       const auto source = drawn.empty() ? std::nullopt : sql::find_sequence(schema, drawn);
       if (!source || source->table != found.table) continue;
-      // A partition inherits its DEFAULT, or else the plan of the change prints it again. The sequence of a key has no plan.
-      if (const auto partition = sql::Partition::find(schema, table.name)) {
-        if (found.of_key() && partition->defaults.contains(column.name))
-          unsupported("renaming the sequence of a key that partition \"" + table.name + "\" draws from",
-                      "drop its DEFAULT first");
-        continue;
-      }
+      // A partition inherits its DEFAULT, or else the plan of the change prints it again.
+      if (sql::Partition::find(schema, table.name)) continue;
       const std::string value = sql::with_call_replaced(column, nextval_text(name));
       out.push_back(fmt::format("{}SET DEFAULT ({})", altered_column(table, column), value));
     }

@@ -69,13 +69,22 @@ std::vector<depend::Change> changes_by(const AlterCommand::Action& action, const
 
 /// The sequence of the table's key, with the name that it keeps through a rename; nullopt: the action does not concern it.
 std::optional<sql::KeySequence> kept_sequence(const AlterCommand::Action& action, const sql::Schema& schema,
-                                              const sql::Table* table) {
+                                              const sql::Table* table, const sql::Strictness& strictness) {
   const sql::Column* const key = table == nullptr || action.renamed_to.empty() ? nullptr : table->column(table->rowid_alias);
   if (key == nullptr || table->text || sql::Sequence::of(*table)) return std::nullopt;
   if (!action.renamed.empty() && !sql::same_name(action.renamed, key->name)) return std::nullopt;
   sql::KeySequence kept = sql::key_sequence_of(*table);
   kept.name = sql::key_sequence_name(schema, *table);
   if (action.renamed.empty()) kept.name = define::beside(schema, action.renamed_to, sql::name_within(*table, kept.name));
+  if (kept.name == sql::key_sequence_name(schema, *table)) return kept;
+  // What draws from it would find a namesake in the new schema instead.
+  const auto is_taken = [&](const std::string& name) {
+    const auto other = sql::find_sequence(schema, sql::quote_name(name));
+    return has_relation(schema, name) || (other && other->of_key() && sql::key_sequence_name(schema, *other->table) == name);
+  };
+  if (is_taken(kept.name) && !strictness.allows(sql::Leniency::taken_name))
+    stop("42P07", exists_already("relation", std::string{place_of(schema, kept.name).name}));
+  kept.name = free_name(kept.name, is_taken);
   return kept;
 }
 
@@ -123,16 +132,20 @@ std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
     while (count < rest.size() && !rest.front().retyped.empty() && !rest[count].retyped.empty()) ++count;
     const AlterCommand::Action& first = rest.front();
     if (!first.renamed.empty() || !first.constraint.empty()) store_constraint_names(command.table, first.renamed);
-    const auto sequence = kept_sequence(first, *schema(), schema()->find_table(command.table));
+    const auto sequence = kept_sequence(first, *schema(), schema()->find_table(command.table), state().settings.strictness());
     const auto before = schemas().has_partitions() ? with_temporaries() : nullptr;
     const bool has_partitions = before && !partitions_of(*before, command.table).empty();
     if (sequence || (has_partitions && PartitionAlteration::follows(first))) begin();
-    PlannedChange change{*this, changes_by(first, schema()->find_table(command.table))};
+    std::vector<depend::Change> changes = changes_by(first, schema()->find_table(command.table));
+    if (const std::string was = sequence ? sql::key_sequence_name(*schema(), *schema()->find_table(command.table)) : "";
+        sequence && was != sequence->name)
+      changes.push_back(depend::Change::renaming(was, sequence->name));
+    PlannedChange change{*this, changes};
     change.run([&] {
       for (const AlterCommand::Action& action : rest.first(count))
         act(command, action, own && triggers.empty() && command.actions.size() == 1);
+      if (sequence) store_key_sequence(first.renamed.empty() ? first.renamed_to : command.table, *sequence);
     });
-    if (sequence) store_key_sequence(first.renamed.empty() ? first.renamed_to : command.table, *sequence);
     if (has_partitions) PartitionAlteration{*this, relations_, command}.follow(*before, first);
     rest = rest.subspan(count);
   }

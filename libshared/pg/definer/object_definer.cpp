@@ -8,6 +8,7 @@
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/row_types.hpp"
+#include "pg/define/sequence.hpp"
 #include "pg/define/text.hpp"
 #include "pg/define/view_options.hpp"
 #include "pg/definer/planned_change.hpp"
@@ -15,6 +16,7 @@
 #include "pg/query/tree/null_keys.hpp"
 #include "pg/translate/definition_heads.hpp"
 #include "pg/translate/view_source.hpp"
+#include "pg/type/defaults.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/list_text.hpp"
@@ -129,7 +131,15 @@ void ObjectDefiner::step(const std::string&, const MoveParts& change) {
   for (const sql::Index& index : table.indexes)
     if (!index.sql.empty()) texts.push_back({index.id, stating(with_index_name(index.sql, moved(index.name)), index.identity)});
   restate(texts);
-  for (const std::string& sequence : sql::sequences_of(*schema, table))
+  std::vector<std::string> sequences = sql::sequences_of(*schema, table);
+  // Where several tables draw from a sequence, only its name tells whose it is.
+  for (const sql::Column& column : table.columns) {
+    const auto found = define::sequence_of(*schema, table, column);
+    if (found && !found->of_key() && !is_named(sequences, found->table->name) &&
+        place_of(*schema, found->table->name).name == sequence_name(table.identity.name, column.name))
+      sequences.push_back(found->table->name);
+  }
+  for (const std::string& sequence : sequences)
     perform_all({fmt::format("ALTER SEQUENCE {} SET SCHEMA {}", qualified_name(*schema, sequence),
                              sql::quote_name(table.identity.schema))});
 }

@@ -11,6 +11,7 @@
 #include "pg/depend/reprinter.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/list_text.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/schema_text/partition_tree.hpp"
 
 namespace ddb::pg {
@@ -28,7 +29,8 @@ PlannedChange::PlannedChange(const Definer& base, const std::vector<depend::Chan
   for (const depend::Change& change : changes) {
     const bool renames = change.verb == depend::Change::Verb::rename && change.kind == sql::Reference::Kind::object;
     const bool is_relation = all->find_table(change.object) != nullptr || all->find_view(change.object) != nullptr;
-    if (renames && is_relation && RelationValues{*this}.exist()) renamed_.push_back(change);
+    if (renames && (is_relation || sql::find_sequence(*all, sql::quote_name(change.object))) && RelationValues{*this}.exist())
+      renamed_.push_back(change);
   }
   if (planned && (is_idle() || adds_overload_)) return;  // the statement itself is judged
   for (const depend::Change& change : changes) {

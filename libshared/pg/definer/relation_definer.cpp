@@ -395,6 +395,16 @@ std::string RelationDefiner::define_sequence(const SequenceCommand& command, boo
   const std::string usual = sequence_name(table.name, table.column(table.rowid_alias)->name);
   std::optional<sql::KeySequence> record = command.key_sequence;
   if (command.new_name == usual) record.emplace(sql::key_sequence_of(table)).name = usual;
+  if (!command.new_name.empty())
+    return atomically(alone, [&] {
+      check_owner(table, "table");
+      lock(table.name);
+      PlannedChange{*this, {depend::Change::renaming(sql::key_sequence_name(*schema, table), command.new_name)}}.run([&] {
+        if (record) store_key_sequence(table.name, *record);
+        execute(command.script.statements);
+      });
+      return command.script.tag;
+    });
   if (record)
     return atomically(alone, [&] {
       check_owner(table, "table");

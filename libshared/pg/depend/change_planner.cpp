@@ -86,6 +86,9 @@ class ChangePlanner {
   Fate on_rename_unbound(const Dependent& one, const Change& change) const {
     const sql::SchemaObject* const view = schema_.find_object(change.object);
     if (change.kind == Use::object && one.is_rule && one.owner == change.object) return Fate::print;
+    if (change.kind == Use::object && view == nullptr && sql::find_sequence(schema_, sql::quote_name(change.object)) &&
+        (one.kind == Part::view || one.kind == Part::rule || one.kind == Part::default_value))
+      return Fate::print;
     if (view == nullptr)
       return one.kind == Part::policy && (change.kind == Use::column || one.owner != change.object) ? Fate::refuse : Fate::keep;
     const bool is_certain = change.kind == Use::object && !is_type_kind(view->kind());

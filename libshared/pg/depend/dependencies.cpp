@@ -222,6 +222,7 @@ Dependent Dependencies::bound(Dependent part, const std::string& text, const Wri
   }
   const bool lacks_label = !found && found.error().error.cause == Cause::no_such_label;
   if (lacks_label || (!found && part.kind == Part::policy)) part.damage = found.error().error.message;
+  if (found && part.kind != Part::routine) add_sequences(*found, schema());
   if (calls_the_same(found)) part.text = *std::move(found);
   else
     part.form = Dependent::Form::unbound,
@@ -298,6 +299,7 @@ Dependent Dependencies::read_query(const sql::View& view) const {
     if (read || is_named({"42501", "0A000"}, read.error().sqlstate))  // one that is broken needs nothing
       out.text.references = suggested_references(view.sql, "", schema());
   }
+  add_sequences(out.text, schema());
   return out;
 }
 

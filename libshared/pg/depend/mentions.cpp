@@ -4,6 +4,7 @@
 #include <set>
 
 #include "pg/depend/dependent.hpp"
+#include "pg/depend/unbound.hpp"
 #include "pg/parse/tree.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
@@ -84,6 +85,8 @@ class MentionKeys {
     const sql::ViewText& view = sql::query_of(object);
     for (const sql::Reference& use : view.query.references) add_name(use.object);
     if (!view.is_bound()) add_sql(view.sql), add_source("", view.query.source);
+    else  // the sequence of a key is not among its references
+      for (const SequenceLiteral& literal : sequence_literals(view.sql)) add_written(literal.text);
     if (const auto* const routine = sql::object_as<sql::RoutineDescriptor>(object)) add_source("", routine->source);
     if (const auto* const domain = sql::object_as<sql::DomainDescriptor>(object)) add_source(domain_head, domain->source);
     if (const auto* const partition = sql::object_as<sql::PartitionDescriptor>(object))

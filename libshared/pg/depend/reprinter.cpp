@@ -11,12 +11,15 @@
 #include "pg/define/partition_table.hpp"
 #include "pg/define/stored_expression.hpp"
 #include "pg/depend/unbound.hpp"
+#include "pg/parse/scan.hpp"
 #include "pg/translate/expression_words.hpp"
 #include "pg/translate/printing.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/enumeration.hpp"
+#include "pg/type/identifier.hpp"
 #include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/identities.hpp"
+#include "sql/schema_text/marks.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -31,6 +34,34 @@ using define::must;
 
 void replace_part(std::string& text, std::string_view part, const std::string& by) {
   text.replace(static_cast<size_t>(part.data() - text.data()), part.size(), by);
+}
+
+/// A text of an unbound dependent, with the names that its sequences have after the change. `head` makes a statement of it.
+std::string with_sequences_renamed(std::string_view text, const Dependent& one, std::string_view head = {}) {
+  const std::string statement = std::string{head}.append(text);
+  sql::Edits edits{statement};
+  for (const SequenceLiteral& literal : sequence_literals(statement)) {
+    const auto use = std::ranges::find_if(one.text.references, [&](const sql::Reference& known) {
+      return known.kind == Use::object && known.offsets.empty() && known.written == literal.text;
+    });
+    if (use == one.text.references.end()) continue;
+    const size_t size = first_token(std::string_view{statement}.substr(literal.offset)).end();
+    edits.replace(literal.offset, literal.offset + size, sql::quote_text(shown_identifier(use->object)));
+  }
+  return edits.apply().substr(head.size());
+}
+
+/// The same of a rule, in its SQL and in the source that it keeps.
+std::string with_sequences_renamed(const sql::Trigger& rule, const Dependent& one) {
+  std::string text = with_sequences_renamed(rule.sql, one);
+  const auto& source = descriptor_of(rule).rule;
+  if (!source) return text;
+  std::vector was{source->condition}, is{with_sequences_renamed(source->condition, one, expression_head)};
+  for (const std::string& action : source->actions) was.push_back(action), is.push_back(with_sequences_renamed(action, one));
+  const std::string mark = sql::list_mark(sql::rule_source_begin, was);
+  if (const size_t place = text.rfind(mark); place != std::string::npos)
+    text.replace(place, mark.size(), sql::list_mark(sql::rule_source_begin, is));
+  return text;
 }
 
 /// Changes a copy of the schema in two passes: first all names, and then the translations, which read these.
@@ -159,7 +190,7 @@ class Reprinter {
   void print(const ChangePlan::Step& step) {
     const Dependent& one = step.dependent;
     switch (one.kind) {
-      case Part::view: return one.form == Dependent::Form::unbound ? rename_tokens(view_of(one).sql) : print_query(one);
+      case Part::view: return one.form == Dependent::Form::unbound ? print_unbound_view(one) : print_query(one);
       case Part::routine: return print_routine(one);
       case Part::attribute: return print_attribute(one);
       case Part::domain:
@@ -194,6 +225,12 @@ class Reprinter {
                       sql[offset] == '\'' ? sql::quote_text(name) : sql::quote_name(name));
     }
     sql = edits.apply();
+  }
+
+  void print_unbound_view(const Dependent& one) {
+    std::string& text = view_of(one).sql;
+    rename_tokens(text);
+    text = with_sequences_renamed(text, one);
   }
 
   /// Until it is translated, its SQL only tells the views above it which functions it calls.
@@ -241,6 +278,7 @@ class Reprinter {
   /// Its stored name ends in that of its relation.
   void print_rule(const Dependent& one) {
     std::string& text = trigger_of(one).sql;
+    text = with_sequences_renamed(trigger_of(one), one);
     rename_tokens(text);
     if (!one.is_rule) return;
     const std::string name = fmt::format("rule {} on {}", trigger_of(one).identity.name, plan_.new_name(one.owner));
@@ -275,6 +313,8 @@ class Reprinter {
   }
 
   std::string translated(const Dependent& one, const TableExpression& place, const sql::Table& table) const {
+    if (one.form == Dependent::Form::unbound && one.kind == Part::default_value)
+      return with_sequences_renamed(place.sql.empty() ? table.find_column(one.name)->default_sql : place.sql, one);
     if (one.form == Dependent::Form::sql) return printed(one, Spelling::stored, expression_head);
     const std::vector<std::string> callees = callees_of(one.text, *seen_);
     const Reading reading = reading_of(&callees);

@@ -5,9 +5,11 @@
 
 #include "pg/define/names.hpp"
 #include "pg/depend/mentions.hpp"
+#include "pg/parse/tree.hpp"
 #include "pg/translate/binding.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/schema/twin_names.hpp"
 
@@ -41,7 +43,42 @@ std::optional<MadeType> numbered_type(const std::string& symbol, const sql::Sche
   return made_type(schema, static_cast<uint32_t>(std::strtoull(digits.c_str(), nullptr, 10)));
 }
 
+/// The stored name of the sequence that a literal means; empty: none.
+std::string sequence_meant_by(const std::string& literal, const sql::Schema& schema) {
+  const auto found = sql::find_sequence(schema, literal);
+  if (!found || found->table->id >= temporary_ids) return {};
+  return found->of_key() ? sql::key_sequence_name(schema, *found->table) : found->table->name;
+}
+
 }  // namespace
+
+std::vector<SequenceLiteral> sequence_literals(std::string_view text) {
+  std::vector<SequenceLiteral> out;
+  const sql::ParsedStatement s = sql::parse_statement(text);
+  bool has_other_argument = false;
+  for (const sql::NamingCall& call : sql::naming_calls(s)) {
+    if (call.names_sequence && call.name) out.push_back({s.tokens[*call.name].offset, s.name(*call.name)});
+    else if (call.names_sequence) has_other_argument = true;
+  }
+  if (!has_other_argument) return out;
+  const auto tree = Tree::of(text);
+  for (const Node* const call : tree ? nodes_with(tree->root(), "funcname") : std::vector<const Node*>{}) {
+    const Node& cast = (*call)["args"].at(0);
+    if (is_named({"nextval", "currval", "setval"}, (*call)["funcname"].back().text()) &&
+        cast["typeName"]["names"].back().text() == "regclass" && cast["arg"]["sval"])
+      out.push_back({cast["arg"].offset(), std::string{cast["arg"]["sval"].text()}});
+  }
+  return out;
+}
+
+void add_sequences(sql::BoundText& text, const sql::Schema& schema) {
+  for (const SequenceLiteral& literal : sequence_literals(text.source)) {
+    const auto has_it = [&](const sql::Reference& use) { return std::ranges::count(use.offsets, literal.offset) > 0; };
+    if (std::ranges::any_of(text.references, has_it)) continue;
+    if (const std::string name = sequence_meant_by(literal.text, schema); !name.empty())
+      text.references.push_back({Use::object, name, "", name, {literal.offset}});
+  }
+}
 
 std::vector<sql::Reference> suggested_references(std::string_view sql, std::string_view own, const sql::Schema& schema) {
   const sql::ParsedStatement s = sql::parse_statement(sql);
@@ -70,6 +107,10 @@ std::vector<sql::Reference> suggested_references(std::string_view sql, std::stri
   for (const sql::NamingCall& call : sql::naming_calls(s))
     if (call.name && is_named(callees, s.name(*call.name)))
       out.push_back({Use::object, s.name(*call.name), "", s.name(*call.name), {s.tokens[*call.name].offset}});
+  // These have no offsets, because SQLite may move them when it renames a table. They are found again by what is written.
+  for (const SequenceLiteral& literal : sequence_literals(sql))
+    if (const std::string name = sequence_meant_by(literal.text, schema); !name.empty())
+      out.push_back({Use::object, name, "", literal.text});
   return out;
 }
 
