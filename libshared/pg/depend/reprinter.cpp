@@ -19,7 +19,6 @@
 #include "pg/type/identifier.hpp"
 #include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/identities.hpp"
-#include "sql/schema_text/marks.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -56,12 +55,13 @@ std::string with_sequences_renamed(const sql::Trigger& rule, const Dependent& on
   std::string text = with_sequences_renamed(rule.sql, one);
   const auto& source = descriptor_of(rule).rule;
   if (!source) return text;
-  std::vector was{source->condition}, is{with_sequences_renamed(source->condition, one, expression_head)};
-  for (const std::string& action : source->actions) was.push_back(action), is.push_back(with_sequences_renamed(action, one));
-  const std::string mark = sql::list_mark(sql::rule_source_begin, was);
-  if (const size_t place = text.rfind(mark); place != std::string::npos)
-    text.replace(place, mark.size(), sql::list_mark(sql::rule_source_begin, is));
-  return text;
+  sql::RuleSource renamed{.condition = with_sequences_renamed(source->condition, one, expression_head)};
+  for (const std::string& action : source->actions) renamed.actions.push_back(with_sequences_renamed(action, one));
+  if (renamed.condition == source->condition && renamed.actions == source->actions) return text;
+  // The source and the marks stand between the last step and END.
+  const sql::ParsedStatement s = sql::parse_statement(text);
+  const std::string bare = text.substr(0, s.tokens.at(s.tokens.size() - 2).end()) + " END";
+  return sql::placed_trigger(renamed.added_to(bare), rule.table, descriptor_of(rule).marks);
 }
 
 /// Changes a copy of the schema in two passes: first all names, and then the translations, which read these.
