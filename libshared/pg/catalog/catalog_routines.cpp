@@ -8,6 +8,7 @@
 #include "pg/catalog/information_types.hpp"
 #include "pg/catalog/values.hpp"
 #include "pg/define/partition_table.hpp"
+#include "pg/define/shown_routine.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/type_rules.hpp"
 #include "pg/translate/routine.hpp"
@@ -101,7 +102,7 @@ void pg_proc(Rows& out, const Schema& schema) {
     auto routine = Routine::of(view);
     if (!routine) continue;
     if (routine->aggregate) routine->body = "aggregate_dummy", routine->returns = aggregate_result(schema, *routine->aggregate);
-    add_function(out, schema, oid_of(id), view.identity.name, *routine);
+    add_function(out, schema, oid_of(id), view.identity.name, with_qualified_body(*routine, schema));
     out.set("pronamespace, proowner, proacl",
             {namespace_oid(schema, routine->name), owner_oid(schema, id), shown_function_access(out.environment, schema, id)});
     if (!routine->aggregate) out.set("prolang", {routine->language == "sql" ? sql_language : plpgsql_language});

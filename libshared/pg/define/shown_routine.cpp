@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "pg/parse/layout.hpp"
+#include "pg/translate/qualified_names.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/list_text.hpp"
 
@@ -31,6 +32,19 @@ std::string shown_schemas(const std::string& path) {
 }
 
 }  // namespace
+
+bool has_bound_body(const Routine& routine) {
+  if (routine.language != "sql") return false;
+  const auto tree = Tree::of(routine.definition);
+  return tree && tree->root()["sql_body"];
+}
+
+Routine with_qualified_body(Routine routine, const sql::Schema& schema) {
+  if (!has_bound_body(routine)) return routine;
+  if (auto shown = Routine::read(shown_to(routine.definition, schema, {})))
+    routine.definition = std::move(shown->definition), routine.body = std::move(shown->body);
+  return routine;
+}
 
 std::string shown_implementation(const Routine& routine) {
   std::string out = " LANGUAGE " + routine.language + "\n" + shown_traits(routine);

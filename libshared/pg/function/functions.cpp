@@ -514,7 +514,7 @@ void routine_definition(const Call& call) {
   call.give(fmt::format("CREATE OR REPLACE {} {}({})\n{}{}", routine->kind(),
                         shown_place(place_of(*schema, routine->stored_name()), true), shown_arguments(call, routine->shown),
                         routine->procedure ? "" : " RETURNS " + shown_result(call, *routine) + "\n",
-                        shown_implementation(*routine)));
+                        shown_implementation(with_qualified_body(*routine, *schema))));
 }
 void trigger_definition(const Call& call) {
   const std::string text =

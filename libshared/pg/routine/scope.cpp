@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <map>
 
+#include "pg/define/shown_routine.hpp"
 #include "pg/parse/layout.hpp"
 #include "pg/query/tree/build.hpp"
+#include "pg/translate/qualified_names.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/list_text.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -146,13 +148,18 @@ std::shared_ptr<const Compiled> Compiled::of(std::string_view text, const Scope&
   Binder binder{scope, *out};
   binder.conflicts = options.conflicts, binder.rows_max = options.rows_max;
   const size_t query = options.is_expression ? 0 : query_within(text);
-  const std::string said = (options.is_expression ? "SELECT " : "") + std::string{text.substr(query)};
+  std::string said = (options.is_expression ? "SELECT " : "") + std::string{text.substr(query)};
+  // The names in a trigger's WHEN, in RETURN and in BEGIN ATOMIC were resolved when they were stored.
+  // So neither the caller's search path nor its rights on schemas count.
+  const bool is_bound = options.routine == nullptr || has_bound_body(*options.routine);
+  if (is_bound) said = shown_to(said, values.reading({}).schema, {});
   const bool is_definer = options.routine != nullptr && options.routine->definer;
   const auto is_path = [](const auto& setting) { return setting.first == "search_path"; };
   const bool keeps_to_path = values.reading({}).strictness.forbids(sql::Leniency::function_schema) ||
                              (is_definer && std::ranges::any_of(options.routine->settings, is_path));
   Reading reading = values.reading(keeps_to_path ? "" : options.space);
   reading.exact_names = is_definer;
+  if (is_bound) reading.rights = {};
   reading.text = said, reading.variables = &binder;
   auto statement = host.read(reading);
   if (query > 0 || (statement && (*statement)->locks())) {

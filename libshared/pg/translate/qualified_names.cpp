@@ -16,6 +16,7 @@
 #include "pg/type/name_resolver.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/system_relations.hpp"
+#include "pg/type/types.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/schema/twin_names.hpp"
 
@@ -96,6 +97,8 @@ void show_type(const Mention& one, size_t begin, std::string_view text, const sq
   const std::string written = one.space.empty() ? std::string{one.name} : sql::stored_name_of(schema, {one.space, one.name}),
                     stored = sql::stored_spelling(schema, written);
   if (stored.empty() || (is_type(written) && !made_type(schema, stored))) return;
+  // A built-in type comes before the row type of a table.
+  if (one.space.empty() && schema.find_table(stored) != nullptr && checked_type(one.name) != oid::unknown) return;
   const Place place = place_of(schema, stored);
   const bool is_found = std::ranges::count(path, place.schema) > 0 && shown_name(schema, stored, path) == place.name;
   edits.replace(begin, SourceText{text}.behind_name(begin), shown_place(place, !is_found));
