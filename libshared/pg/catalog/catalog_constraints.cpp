@@ -38,16 +38,6 @@ std::vector<Constraint> all_constraints(const Schema& schema) {
 
 std::string number_array(const std::vector<size_t>& numbers) { return fmt::format("{{{}}}", fmt::join(numbers, ",")); }
 
-/// The unique index that a foreign key refers to; zero: none.
-int64_t referenced_index(const ConstraintView& key) {
-  for (const IndexView& index : key.parent == nullptr ? std::vector<IndexView>{} : indexes_of(*key.parent)) {
-    std::vector<size_t> columns;
-    for (size_t i = 0; i < index.keys; ++i) columns.push_back(key.parent->position(index.columns[i].column) + 1);
-    if (index.unique && index.where.empty() && std::ranges::is_permutation(columns, key.parent_columns)) return index.oid;
-  }
-  return 0;
-}
-
 void pg_constraint(Rows& out, const Schema& schema) {
   // `of`: the stored name of its table or domain.
   const auto add = [&](int64_t oid, std::string_view name, std::string_view of, char kind) {
@@ -80,6 +70,7 @@ std::vector<Constraint> standard_constraints(const Schema& schema) {
   for (const auto& [id, table] : schema.tables) {
     for (size_t i = 0; i < table.columns.size(); ++i) {
       if (!is_not_null(table, table.columns[i]) || sql::Sequence::of(table)) continue;
+      if (has_not_null_of_domain(schema, table, table.columns[i])) continue;
       Constraint& check = out.emplace_back(ConstraintView{}, 'c');
       check.table = &table, check.expression = table.columns[i].name + " IS NOT NULL";
       check.name = fmt::format("{}_{}_{}_not_null", namespace_oid(schema, table.name), oid_of(id), i + 1);
@@ -178,6 +169,15 @@ void key_column_usage(Rows& out, const Schema& schema) {
 }
 
 }  // namespace
+
+int64_t referenced_index(const ConstraintView& key) {
+  for (const IndexView& index : key.parent == nullptr ? std::vector<IndexView>{} : indexes_of(*key.parent)) {
+    std::vector<size_t> columns;
+    for (size_t i = 0; i < index.keys; ++i) columns.push_back(key.parent->position(index.columns[i].column) + 1);
+    if (index.unique && index.where.empty() && std::ranges::is_permutation(columns, key.parent_columns)) return index.oid;
+  }
+  return 0;
+}
 
 const Catalogs constraint_catalogs{
     {"pg_constraint", pg_constraint},

@@ -4,6 +4,7 @@
 
 #include "pg/catalog/constraints.hpp"
 #include "pg/catalog/domain_columns.hpp"
+#include "pg/catalog/dump_order.hpp"
 #include "pg/catalog/expiry_dependents.hpp"
 #include "pg/catalog/operator_classes.hpp"
 #include "pg/catalog/values.hpp"
@@ -207,6 +208,7 @@ void pg_attribute(Rows& out, const Schema& schema) {
       out.set("attacl", {shown_access(out.environment, schema, view->id, static_cast<uint32_t>(a.position))});
     if (table == nullptr) continue;
     const sql::Column& column = table->columns.at(static_cast<size_t>(a.position) - 1);
+    if (has_not_null_of_domain(schema, *table, column)) out.set("attnotnull", {false});
     const Array options = Partition::find(schema, table->name) ? Array{} : column_options(schema, *table, column);
     out.set("attacl, attoptions",
             {shown_access(out.environment, schema, table->id, column.id), only_if(!options.empty(), options)});
@@ -373,10 +375,14 @@ void add_references(Rows& out, const Schema& schema) {
 void pg_depend(Rows& out, const Schema& schema) {
   add_type_dependencies(out, schema);
   add_references(out, schema);
+  add_part_dependencies(out, schema);
   for (const auto& [id, view] : schema.views) {
     const int64_t made = relation_of(schema, view), rule = made + rule_oids;
     if (made == 0) continue;
     out.add({oid_of_rewrite, rule, 0, oid_of_class, made, 0, "i"});
+    add_grouped_keys(out, schema, view, rule);
+    // pg_dump finds what a materialized view reads only by starting from a row about the relation itself.
+    out.add({oid_of_class, made, 0, oid_of_namespace, namespace_oid(schema, view.name), 0, "n"});
   }
   const std::vector<SequenceView> sequences = sequences_in(schema);
   const auto add_default = [&](const sql::Table& table, size_t position, const SequenceView& drawn) {

@@ -31,6 +31,9 @@ struct ConstraintView {
   bool is_check() const { return on_update == ' '; }
 };
 
+/// The unique index that a foreign key refers to; zero: none.
+int64_t referenced_index(const ConstraintView& key);
+
 /// Of all tables, in order of their ids.
 std::vector<ConstraintView> constraints_of(const sql::Schema& schema, Parentheses parentheses = Parentheses::all);
 /// Of some tables.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <span>
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/domain_rules.hpp"
@@ -40,6 +41,17 @@ bool has_default_of_domain(const sql::Schema& schema, const sql::Table& table, c
   const Reading reading{.text = "", .schema = schema};
   const auto rules = define::DomainRules::of(schema, table, column);
   return define::caught([&] { return rules.gives_default(define::Text{reading}, table); }).value_or(false);
+}
+
+bool has_not_null_of_domain(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {
+  if (!column.not_null || schema.types.empty()) return false;
+  const auto& declared = descriptor_of(table).column(column.name);
+  if (declared.domain.empty() || declared.not_nulls.size() > 1) return false;  // the second NOT NULL is the column's own
+  const auto has_it_as_key = [&](const IndexView& index) {
+    return index.primary &&
+           std::ranges::count(std::span{index.columns}.first(index.keys), column.id, &sql::KeyColumn::column) > 0;
+  };
+  return define::DomainRules::of(schema, table, column).not_null && std::ranges::none_of(indexes_of(table), has_it_as_key);
 }
 
 std::vector<ConstraintView> declared_constraints(const sql::Schema& schema) {

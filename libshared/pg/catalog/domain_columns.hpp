@@ -1,4 +1,4 @@
-// A column of a domain shows that type, and not the DEFAULT and CHECKs that it has from it (../define/domain_rules.hpp).
+// A column of a domain shows that type, and not the DEFAULT, NOT NULL and CHECKs that it has from it (../define/domain_rules.hpp).
 #pragma once
 
 #include <cstdint>
@@ -16,6 +16,8 @@ constexpr bool is_domain_array(int64_t oid) { return oid / domain_array_oids == 
 /// Returns the number of the type's domain, or of the array of that; without a domain, the type's own.
 int64_t declared_oid(const sql::Schema& schema, const DeclaredType& type);
 bool has_default_of_domain(const sql::Schema& schema, const sql::Table& table, const sql::Column& column);
+/// True if only its domain keeps NULL from the column.
+bool has_not_null_of_domain(const sql::Schema& schema, const sql::Table& table, const sql::Column& column);
 /// Returns constraints_of() without those of domains.
 std::vector<ConstraintView> declared_constraints(const sql::Schema& schema);
 

@@ -7,6 +7,7 @@
 #include "pg/query/bind/aggregates.hpp"
 #include "pg/query/bind/conversions.hpp"
 #include "pg/query/bind/partitions.hpp"
+#include "pg/query/bind/resolutions.hpp"
 #include "pg/query/tree/walk.hpp"
 
 namespace ddb::pg::queries {
@@ -108,11 +109,16 @@ class GroupingCheck {
         if (!is_key(argument)) stop("42803", not_a_group_key, argument.offset);
       return false;
     }
-    if (!context_.strictness.is_of_client()) return value.has(Trait::aggregate) || value.has(Trait::subquery);
+    if (!context_.strictness.is_of_client() && context_.resolutions == nullptr)
+      return value.has(Trait::aggregate) || value.has(Trait::subquery);
     if (value.clauses && !value.clauses->window) return in_subquery && source == nullptr;
     if (is_key(value) && (!in_subquery || value.op == Op::column)) return false;
-    if (value.op != Op::column || source == nullptr || value.is_hidden() || has_grouped_key(*source)) return true;
-    if (context_.strictness.allows(sql::Leniency::ungrouped_column)) return true;
+    if (value.op != Op::column || source == nullptr || value.is_hidden()) return true;
+    if (has_grouped_key(*source)) {
+      if (context_.resolutions != nullptr) context_.resolutions->grouped_keys.insert(source->table);
+      return true;
+    }
+    if (!context_.strictness.is_of_client() || context_.strictness.allows(sql::Leniency::ungrouped_column)) return true;
     stop("42803",
          fmt::format("column \"{}.{}\" must appear in the GROUP BY clause or be used in an aggregate function", source->name,
                      source->columns.at(value.place()).name),

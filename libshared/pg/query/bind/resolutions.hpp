@@ -45,6 +45,7 @@ struct Resolutions {
   std::map<const Node*, std::string> calls;    // stored names of users' functions, by FuncCall
   std::map<const Node*, uint32_t> casts;       // the types to which their arguments are converted, by the argument
   std::set<std::string> objects;               // functions and domains that it runs
+  std::set<uint64_t> grouped_keys;             // tables whose primary key in GROUP BY lets it use their other columns
   std::set<uint32_t> types;                    // of all its values
   std::vector<Literal> literals;               // that have got another type than text
   size_t sources = 0;                          // in all its queries
