@@ -10,6 +10,8 @@
 #include "pg/query/parts.hpp"
 #include "pg/type/defaults.hpp"
 #include "sql/access/binder.hpp"
+#include "sql/access/grants.hpp"
+#include "sql/catalog/stored_access.hpp"
 #include "sql/parse/sql_error.hpp"
 
 namespace ddb::pg {
@@ -94,12 +96,20 @@ SqlResult<void> SqlConnection::follow_role(bool in_transaction) {
 SqlResult<void> SqlConnection::become(const std::string& session_user, const std::string& role) {
   if (authenticated_.empty()) authenticated_ = state_.environment.login;
   const auto access = state_.roles() ? state_.roles() : std::make_shared<const sql::Access>();
-  const std::string wanted = sql::equal_nocase(role, "none") ? session_user : role;
-  if (session_user != authenticated_) {
+  std::string acting = session_user;
+  // Dumps name pg_database_owner for what has no owner. Its place is taken by the role that OWNER TO would give the objects to.
+  if (session_user == "pg_database_owner") {
+    const auto schema = session_->schema();
+    if (!schema) return std::unexpected(sql::to_sql_error(schema.error()));
+    const sql::Role* const heir = access->find(sql::database_owner(*sql::access_of(**schema)));
+    acting = heir != nullptr && state_.settings.strictness().forbids(sql::Leniency::unknown_owner) ? heir->name : authenticated_;
+  }
+  const std::string wanted = sql::equal_nocase(role, "none") ? acting : role;
+  if (acting != authenticated_) {
     const sql::Role* const own = access->find(state_.login_role);
     if (own != nullptr && !own->superuser && !state_.settings.strictness().allows(sql::Leniency::session_authorization))
       return refuse("42501", "permission denied to set session authorization");
-    const auto user = sql::bind_role({session_user}, *access, state_.login_role);
+    const auto user = sql::bind_role({acting}, *access, state_.login_role);
     if (const auto may = user ? sql::bind_role({wanted}, *access, *user) : user; !may)
       return std::unexpected(sql::to_sql_error(may.error()));
   }
