@@ -210,19 +210,27 @@ class Closure {
 };
 
 /// A copy without its policies would show all rows to those who have rights on it.
-void add_policies(const sql::Schema& saved, const sql::Table& table, const std::string& name, Closure& closure) {
+Result<void> add_policies(const sql::Schema& saved, const sql::Table& table, const sql::Table& copy, const RenamePolicy& rename,
+                          Closure& closure) {
+  const std::string& name = copy.name;
   for (const sql::Trigger* trigger : saved.triggers_of(table.name)) {
     const auto note = sql::SecurityNote::of(*trigger);
     if (!note) continue;
-    const std::string text = note->create_text(closure.schema(), name);
+    std::string text = note->create_text(closure.schema(), name);
+    if (const auto policy = rename ? sql::Policy::of(*trigger) : std::nullopt) {
+      const auto renamed = rename(saved, *policy, copy);
+      if (!renamed) return std::unexpected(renamed.error());
+      text = renamed->create_text(closure.schema(), name);
+    }
     closure.add(sql::Trigger{trigger->id, sql::parse_statement(text).head.object.back(), name, text});
   }
+  return {};
 }
 
 }  // namespace
 
 Result<ChosenObjects> choose_objects(const sql::Schema& saved, const std::vector<std::string>& names, const std::string& as,
-                                     const std::string& when) {
+                                     const std::string& when, const RenamePolicy& rename_policy) {
   Closure closure{saved};
   std::vector<uint64_t> named;
   for (const std::string& name : names) {
@@ -244,7 +252,7 @@ Result<ChosenObjects> choose_objects(const sql::Schema& saved, const std::vector
     const auto renamed = renamed_table(saved, *table, as);
     if (!renamed) return std::unexpected(renamed.error());
     closure.add(*renamed);
-    add_policies(saved, *table, as, closure);
+    if (auto added = add_policies(saved, *table, *renamed, rename_policy, closure); !added) return std::unexpected(added.error());
   }
   return std::move(closure).take(named);
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <set>
 #include <string>
 #include <utility>
@@ -9,6 +10,7 @@
 
 #include "base/result.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/schema_text/row_security.hpp"
 
 namespace ddb::backup {
 
@@ -20,10 +22,14 @@ struct ChosenObjects {
   std::set<uint64_t> needed;
 };
 
+/// Returns a saved policy as it has to be written for its table under another name. Policies are in PostgreSQL's dialect, which only a
+/// higher layer reads.
+using RenamePolicy = std::function<Result<sql::Policy>(const sql::Schema& saved, sql::Policy policy, const sql::Table& renamed)>;
+
 /// `as`: another name for the one table, which then comes without partitions and without triggers but those of its policies; empty: none.
 /// `when`: the moment, for messages. Errors: not_found; refused: a table is being migrated; usage: a view cannot get another name.
 Result<ChosenObjects> choose_objects(const sql::Schema& saved, const std::vector<std::string>& names, const std::string& as,
-                                     const std::string& when);
+                                     const std::string& when, const RenamePolicy& rename_policy = {});
 
 struct FittedObjects {
   sql::Schema fresh;                                    // what the database lacks

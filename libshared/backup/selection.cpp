@@ -62,7 +62,7 @@ Result<void> choose(Selected& selected, const Wanted& wanted) {
   // The first copy of a table that was being moved has all rows (GR9).
   for (const auto& [id, table] : database.schema.tables)
     if (!table.second.empty()) database.schema.tables.edit(id).second.clear();
-  auto chosen = choose_objects(database.schema, wanted.tables, wanted.as, shown(selected.at));
+  auto chosen = choose_objects(database.schema, wanted.tables, wanted.as, shown(selected.at), wanted.rename_policy);
   if (!chosen) return std::unexpected(chosen.error());
   database.schema = std::move(chosen->schema);
   selected.needed = std::move(chosen->needed);

@@ -7,6 +7,7 @@
 
 #include "backup/archive.hpp"
 #include "backup/moment.hpp"
+#include "backup/objects.hpp"
 
 namespace ddb::backup {
 
@@ -18,6 +19,7 @@ struct Wanted {
   std::string database{};             // of these tables, or the only one to restore; empty: the main one, or all
   std::string as{};                   // another name for the one table, or else for the database
   bool missing = false;               // tables that exist get the rows that they lack
+  RenamePolicy rename_policy{};       // for `as`; empty: policies keep their texts
 
   Scope scope() const { return !tables.empty() ? Scope::tables : database.empty() ? Scope::everything : Scope::database; }
 };

@@ -20,6 +20,7 @@
 #include "backup/times.hpp"
 #include "bucket/bucket.hpp"
 #include "cli/ready.hpp"
+#include "pg/depend/renamed_policy.hpp"
 #include "pg/routine/library.hpp"
 #include "shell/temporary_file.hpp"
 
@@ -208,6 +209,7 @@ Result<void> prune(cli::Context& context, const Arguments& arguments) {
 
 Result<void> restore(cli::Context& context, const Arguments& arguments) {
   backup::Wanted wanted = arguments.wanted;
+  wanted.rename_policy = pg::depend::renamed_policy;
   if (!wanted.as.empty() && (wanted.tables.size() > 1 || (wanted.tables.empty() && wanted.database.empty())))
     return fail(Code::usage, "--as is the new name of one table or database", "name it with --table or --database");
   if (wanted.missing && (wanted.tables.empty() || !wanted.as.empty()))
