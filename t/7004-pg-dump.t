@@ -269,4 +269,62 @@ test_expect_success 'ddb-dump brings back domains with patterns, and the next nu
 	test "$(answer "SELECT last_value, is_called FROM tick_id_seq")" = "7|f"
 '
 
+cat >ordered.sql <<\EOF
+CREATE SCHEMA app;
+CREATE TYPE app.state AS ENUM ('new', 'paid');
+CREATE TABLE app.sale (id int PRIMARY KEY, state app.state);
+INSERT INTO app.sale VALUES (1, 'paid');
+CREATE FUNCTION paid() RETURNS bigint LANGUAGE sql RETURN (SELECT count(*) FROM app.sale WHERE state = 'paid'::app.state);
+CREATE VIEW counted AS SELECT id, state, count(*) FROM app.sale GROUP BY id;
+CREATE MATERIALIZED VIEW z AS SELECT state FROM app.sale GROUP BY id;
+CREATE VIEW between_them AS TABLE z;
+CREATE MATERIALIZED VIEW a AS TABLE between_them;
+CREATE TABLE app.item AS SELECT 1 AS id;
+CREATE DOMAIN filled AS int NOT NULL;
+CREATE TABLE form (n filled);
+CREATE TABLE part (id int PRIMARY KEY) PARTITION BY LIST (id);
+CREATE TABLE part_1 PARTITION OF part DEFAULT;
+CREATE TABLE org (id int PRIMARY KEY);
+CREATE TABLE doc (id int PRIMARY KEY, org int);
+INSERT INTO org VALUES (1);
+INSERT INTO doc VALUES (1, 1), (2, 2);
+ALTER TABLE doc ENABLE ROW LEVEL SECURITY;
+CREATE POLICY known ON doc USING (EXISTS (SELECT FROM org AS other WHERE other.id = doc.org));
+CREATE POLICY hidden ON doc AS RESTRICTIVE USING (EXISTS (SELECT FROM (SELECT 0 AS org) AS taken WHERE doc.org > 0));
+CREATE ROLE boss SUPERUSER LOGIN;
+CREATE ROLE clerk;
+GRANT SELECT ON doc, org TO clerk;
+EOF
+
+test_expect_success 'a dump has each object behind those that it needs, and loads under ddb.strict' '
+	pg_up ordered --data ordered && sql --file=ordered.sql &&
+	pg_dump --username=boss --use-set-session-authorization >ordered.dump && grep "AUTHORIZATION .pg_database_owner" ordered.dump &&
+	sql --command="CREATE DATABASE copy" && (
+		export PGUSER=boss PGDATABASE=copy PGOPTIONS="-c ddb.strict=on" && sql --file=ordered.dump >out &&
+			test "$(answer "SELECT paid(), a.*, counted.* FROM a, counted")" = "1|paid|1|paid|1" &&
+			answer "ALTER DOMAIN filled DROP NOT NULL" && answer "INSERT INTO form VALUES (NULL)"
+	)
+'
+
+test_expect_success 'a parallel restore attaches the key of a partition once both keys are there' '
+	pg_dump --format=custom >ordered.pgd && pg_restore --list --verbose ordered.pgd >list &&
+	grep -A1 "INDEX ATTACH public part_1_pkey" list | tail -n 1 >needs &&
+	grep -w "$(sed -n "s/;.* CONSTRAINT public part part_pkey .*//p" list)" needs &&
+	grep -w "$(sed -n "s/;.* CONSTRAINT public part_1 part_1_pkey .*//p" list)" needs
+'
+
+test_expect_success 'ddb-dump brings the schema of a single table, if that is missing' '
+	kill "$pg_pid" && { wait "$pg_pid" || :; } &&
+	ddb-dump --data ordered --table app.item >single.sql && ddb-route --data single <single.sql &&
+	ddb-route --data single -c "DROP TABLE \"app.item\"" && ddb-route --data single <single.sql &&
+	pg_up single --data single && test "$(answer "SELECT id FROM app.item")" = 1
+'
+
+test_expect_success 'the policies of a table that is restored under another name follow it' '
+	ddb-backup full saved --data ordered && ddb-backup restore saved --data ordered --table doc --as doc_old &&
+	! ddb-backup restore saved --data ordered --table doc --as taken 2>err && grep "policy hidden would mean" err &&
+	ddb-backup restore saved --data ordered --table doc --as other && pg_up renamed --data ordered &&
+	test "$(answer "SET ROLE clerk; SELECT doc_old.id, other.id FROM doc_old, other")" = "1|1"
+'
+
 test_done

@@ -37,6 +37,7 @@ class Dump {
   Result<void> run() {
     if (auto found = find_all(); !found) return found;
     if (options_.unreadable && options_.tables.empty()) find_unreadable();
+    if (auto told = schemas_of_named(); !told) return told;
     const std::map<uint64_t, std::string> first = needed_by_rows();
     for (const auto& [id, sql] : first)
       if (auto told = sink_.statement(sql); !told) return told;
@@ -56,6 +57,21 @@ class Dump {
   }
 
  private:
+  /// Where its schema is missing, "shop.item" would be loaded as a table of that name in public.
+  Result<void> schemas_of_named() {
+    std::set<std::string> told_of;
+    for (const std::string& name : options_.tables) {
+      const sql::Table* const table = schema_->find_table(name);
+      const sql::ObjectIdentity& identity = table != nullptr ? table->identity : schema_->find_object(name)->identity;
+      const sql::SchemaObject* const space = schema_->find_namespace(identity.schema);
+      if (space == nullptr || wanted(space->name) || !told_of.insert(space->name).second) continue;
+      const sql::ParsedStatement s = sql::parse_statement(space->sql);
+      const std::string create = "CREATE VIEW IF NOT EXISTS " + space->sql.substr(s.tokens.at(s.head.name.first).offset);
+      if (auto told = sink_.statement(create); !told) return told;
+    }
+    return {};
+  }
+
   /// SQLite ignores these statements.
   Result<void> groups() {
     std::vector<const sql::Table*> tables;
