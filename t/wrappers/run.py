@@ -140,7 +140,8 @@ def can_pair(one, other):
     """Two of a kind would undo each other. After a load into PostgreSQL, only what has shaped the dump tests ddb."""
     if "pg_dump-into-postgresql" in (one.name, other.name):
         return bool({one.name, other.name} & {"strict", "owner", "policy", "before-trigger", "partition", "partitioned", "view"})
-    return type(one) is not type(other) or (isinstance(one, (Setting, OnEachTable)) and "sqlite" not in one.name)
+    are_alike = isinstance(one, type(other)) or isinstance(other, type(one))
+    return not are_alike or (isinstance(one, (Setting, OnEachTable)) and "sqlite" not in one.name)
 
 
 def passes(scripts, options):

@@ -266,8 +266,11 @@ class BehindView(Wrapper):
         super().__init__(*arguments, **options)
         self.views = {}
 
+    def definitions(self, run, table):
+        return [f"CREATE VIEW {beside(table, 'view')} AS SELECT * FROM {table}"]
+
     def created(self, run, table):
-        if run.attempt(f"CREATE VIEW {beside(table, 'view')} AS SELECT * FROM {table}"):
+        if run.attempt(*self.definitions(run, table)):
             self.views[own_name(table)] = beside(table.split(".")[-1], "view")
 
     def before(self, run, text, progress):
@@ -286,6 +289,27 @@ class BehindView(Wrapper):
     def rewrite(self, run, text):
         if sql.uses_rows(text) and (run.is_postgresql or sql.is_query(text)) and self.views.keys() & sql.words(text):
             return sql.renamed(text, self.views)
+
+
+class BehindTriggers(BehindView):
+    """The view computes each column, and INSTEAD OF triggers make its UPDATEs and DELETEs. An INSERT would lack the DEFAULTs."""
+
+    def definitions(self, run, table):
+        view, function, columns = beside(table, "view"), f"public.instead_{run.random.getrandbits(32)}", run.columns(table)
+        computed = ", ".join(f"CASE WHEN length(current_user) > 0 THEN {name} END AS {name}" for name in columns)
+        assigned = ", ".join(f"{name} = new.{name}" for name in columns)
+        is_it = f"ROW({', '.join(f'one.{name}' for name in columns)})::text = old::text"
+        body = f"""BEGIN
+            IF tg_op = 'DELETE' THEN DELETE FROM {table} one WHERE {is_it}; RETURN old; END IF;
+            UPDATE {table} one SET {assigned} WHERE {is_it}; RETURN new; END"""
+        return [
+            f"CREATE VIEW {view} AS SELECT {computed} FROM {table}",
+            f"CREATE FUNCTION {function}() RETURNS trigger LANGUAGE plpgsql AS $body$ {body} $body$",
+            f"CREATE TRIGGER instead INSTEAD OF UPDATE OR DELETE ON {view} FOR EACH ROW EXECUTE FUNCTION {function}()",
+        ]
+
+    def rewrite(self, run, text):
+        return super().rewrite(run, text) if sql.verb(text) in ("UPDATE", "DELETE") or sql.is_query(text) else None
 
 
 class Filled(Wrapper):
@@ -543,6 +567,7 @@ WRAPPERS = [
     Partition("partition", 0.1, only=POSTGRESQL),
     Partitioned("partitioned", 0.1, only=POSTGRESQL),
     BehindView("view", 0.1),
+    BehindTriggers("view-with-triggers", 0.05, only=POSTGRESQL),
     Placed("group", 0.2, pragma="PRAGMA group_tables = 'g{number}({table}.{column})'"),
     Placed("spread", 0.2, pragma="PRAGMA spread_tables = '{table}'"),
     Filled("filled", 0.01, batches="auto"),

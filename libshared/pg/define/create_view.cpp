@@ -13,6 +13,7 @@
 #include "pg/parse/folding.hpp"
 #include "pg/parse/layout.hpp"
 #include "pg/parse/respelling.hpp"
+#include "pg/query/tree/declarations.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/translate/temporary_names.hpp"
 #include "pg/translate/view_source.hpp"
@@ -30,24 +31,8 @@ namespace ddb::pg::define {
 
 namespace {
 
-/// In SQLite's words, in which "integer" has 64 bits.
-std::string result_declaration(const Kind& kind, const sql::Schema& schema) {
-  if (const auto made = made_type(schema, kind.type)) {
-    const std::string words = made_declaration(schema, made->name, made->array);
-    return words.empty() ? "text" : keeping_zeros(words);
-  }
-  if (kind.type == oid::name || kind.type == oid::record) return "text";
-  if (kind.type == oid::numeric) return numeric_declaration(kind.modifier);
-  if (is_bits(kind.type)) return bits_declaration(kind.type, kind.modifier);
-  const Type& type = type_of(kind.type);
-  if (has_numeric_ends(kind.type)) return keeping_zeros(std::string{type.name});
-  if (is_integer(kind.type) || is_real(kind.type) || type.category == 'D') return std::string{type.name};
-  std::string declared = type.category == 'A' ? std::string{type.name} : as_declared(type_words(kind.type, kind.modifier));
-  return declared_with(std::move(declared), queries::is_collatable(kind.type) ? queries::chosen_collation(kind) : "");
-}
-
 std::string result_column(const Text& text, const std::string& name, const Kind& kind, bool keeps_domains) {
-  const std::string type = result_declaration(kind, text.schema());
+  const std::string type = queries::result_declaration(kind, text.schema());
   if (!keeps_domains || TypeDomains::of(text.schema(), kind.type, kind.domain).empty())
     return sql::quote_name(name) + " " + with_order(type);
   sql::Table table;
@@ -178,7 +163,7 @@ sql::Table shape_of(const Text& text, const std::string& query) {
   sql::Table out;
   for (const StoredQuery stored = must(unplaced(stored_query(query, text.reading(), false)));
        const auto& [name, kind] : stored.columns) {
-    const std::string type = kind.type == oid::unknown ? "" : result_declaration(kind, text.schema());
+    const std::string type = kind.type == oid::unknown ? "" : queries::result_declaration(kind, text.schema());
     out.columns.push_back({.id = out.next_column_id++, .name = name, .type = type, .default_sql = {}, .missing = {}});
     append(out.sql, fmt::format("{} {}text", sql::quote_name(name), kind.domain.empty() ? "" : sql::domain_clause(kind.domain)));
   }

@@ -10,6 +10,7 @@
 #include "pg/parse/folding.hpp"
 #include "pg/parse/layout.hpp"
 #include "pg/parse/respelling.hpp"
+#include "pg/query/tree/declarations.hpp"
 #include "pg/query/tree/sqlite_forms.hpp"
 #include "pg/query/tree/walk.hpp"
 #include "pg/translate/temporary_names.hpp"
@@ -41,8 +42,9 @@ class TriggerWriter {
     if (said.body.empty()) return std::nullopt;
     const std::string table = text_.existing(said.table.schema, said.table.name);
     if (said.table.schema != "main") edits_.replace(said.table.begin, said.table.end, plain_name(table));
+    const sql::Table relation = relation_named(table);
     for (const char* const row : {"NEW", "OLD"}) {
-      rows_.push_back(queries::source_of(table_named(text_.schema(), table), row));
+      rows_.push_back(queries::source_of(relation, row));
       rows_.back().name = sql::to_lower(row), rows_.back().joined = true;
     }
     const bool is_temporary = place_of(text_.schema(), table).schema == temporary_schema, has_condition = !said.condition.empty();
@@ -64,6 +66,16 @@ class TriggerWriter {
   }
 
  private:
+  sql::Table relation_named(const std::string& name) const {
+    const sql::Schema& schema = text_.schema();
+    const sql::View* const view = schema.find_table(name) == nullptr ? schema.find_view(name) : nullptr;
+    if (view == nullptr) return table_named(schema, name);
+    sql::Table out;
+    must(body_.with_context(
+        [&](const queries::Context& context) { out = queries::view_as_table(schema, name, context.columns_of_view(*view)); }));
+    return out;
+  }
+
   /// The table may get more columns.
   void refuse_whole_rows(const std::string& statement) const {
     const auto tree = Draft{statement}.parsed(text_.schema());

@@ -293,6 +293,8 @@ std::vector<std::string> RoutineDefiner::trigger_statements(const TriggerCommand
   const sql::Table* const table = schema->find_table(command.table);
   const bool is_instead = command.timing == "INSTEAD OF";
   if (!has_relation(*schema, command.table)) stop("42P01", is_missing("relation", command.table));
+  if (table != nullptr && is_instead && schema->temporary_views.contains(table->id))
+    stop("0A000", "an INSTEAD OF trigger on a temporary view is not supported", "make the view permanent");
   if (table != nullptr && is_instead) stop("42809", "\"" + command.table + "\" is a table");
   if (table == nullptr && !is_instead && command.each_row) stop("42809", "\"" + command.table + "\" is a view");
   if (table == nullptr && (command.has_transitions() || command.events.back() == "TRUNCATE"))

@@ -244,6 +244,20 @@ std::shared_ptr<const Cache::Trigger> Interpreter::trigger(Cache& cache, const s
   return trigger(cache, firing.trigger, locator_of(cache, firing.trigger).partition_of(row));
 }
 
+/// A variable of this type has each numeric as a text, but a trigger gets the values as the view gives them.
+static Kind row_of_view(Values& values, const std::string& name) {
+  Kind row = values.declared(bound_name(values.schema(), name), {});
+  const sql::View* const view = values.schema().find_view(name);
+  if (view == nullptr || !row.fields) return row;
+  std::vector<NamedKind> fields = *row.fields;
+  must(values.reading({}).with_context([&](const queries::Context& context) {
+    const std::vector<NamedKind> columns = context.columns_of_view(*view);
+    for (size_t i = 0; i < std::min(fields.size(), columns.size()); ++i) fields[i].kind.exact = columns[i].kind.exact;
+  }));
+  row.fields = std::make_shared<const std::vector<NamedKind>>(std::move(fields));
+  return row;
+}
+
 /// `partition`: the id of the row's; zero: as for the relation that it was created on.
 std::shared_ptr<const Cache::Trigger> Interpreter::trigger(Cache& cache, const sql::Trigger& stored, uint64_t partition) {
   if (auto known = cache.triggers[stored.sql][partition]) return known;
@@ -267,7 +281,7 @@ std::shared_ptr<const Cache::Trigger> Interpreter::trigger(Cache& cache, const s
     for (size_t i = 0; i < table->columns.size(); ++i)
       if (declared_type(table->columns[i].type).drops_zeros) out->dropping_zeros.push_back(i);
   } else {
-    out->row = cache.values.declared(bound_name(schema, stored.table), {});
+    out->row = row_of_view(cache.values, stored.table);
   }
   if (partition != 0)  // equal rows let the partitions share the function's compiled statements
     if (const auto general = trigger(cache, stored, 0); general->positions == out->positions) out->row = general->row;

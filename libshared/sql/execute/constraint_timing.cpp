@@ -4,6 +4,7 @@
 
 #include "sql/parse/foreign_messages.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/schema_text/partition_tree.hpp"
 
 namespace ddb::sql {
 
@@ -114,9 +115,14 @@ ForeignKeyChecks::FindParents ConstraintTiming::parent_finder(const WriteBuffer:
 SqlResult<void> ConstraintTiming::begin_triggers(const Plan& plan) {
   work_.triggers().begin_part(stack_.is_nested());
   if (!plan.triggers) return {};
+  // The partition that the statement names says nothing of another table, which a foreign key changes.
+  uint64_t partition = stack_.statement().partition;
+  const auto& schema = work_.schema();
+  if (schema->views.contains(partition) &&
+      !same_name(root_of(*schema, schema->views.at(partition).name), plan.triggers->relation))
+    partition = 0;
   const auto begin = [&](Event event) {
-    return work_.triggers().begin(
-        {.triggers = plan.triggers, .event = event, .assigned = plan.assigned, .partition = stack_.statement().partition});
+    return work_.triggers().begin({.triggers = plan.triggers, .event = event, .assigned = plan.assigned, .partition = partition});
   };
   if (plan.kind != StatementKind::insert) return begin(plan.kind == StatementKind::update ? Event::update : Event::erase);
   auto begun = begin(Event::insert);

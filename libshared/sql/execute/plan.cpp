@@ -413,6 +413,11 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_on_view(const ParsedStatement& s,
   auto plan = make_query(s, edits);
   if (plan) (*plan)->on_view = true;
   if (plan) (*plan)->claims = claims;
+  // RT1: RETURNING does not see what the view's functions write. A rule's RETURNING reads just that.
+  const auto is_program = [&](const Trigger* trigger) { return programs_.runs(*trigger); };
+  if (plan && (*plan)->rows && !head.dml.returning.empty() && options_.statement_snapshots &&
+      std::ranges::all_of(firing_triggers(*schema_, view), is_program))
+    (*plan)->has_snapshot = (*plan)->reads_own_table = true;
   return plan;
 }
 

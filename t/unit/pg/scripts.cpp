@@ -119,7 +119,9 @@ TEST_CASE("script: guards, collations and repeated operands") { run_script("oper
 TEST_CASE("script: effects, locks and parts of WITH come from the tree") { run_script("statement-effects"); }
 TEST_CASE("script: a query means the same in a view, and its clauses agree on their values") { run_script("clauses"); }
 TEST_CASE("script: computed names of sequences, regclass columns and temporary serials") { run_script("computed-names"); }
+TEST_CASE("script: sequences and keys follow new types, names and schemas") { run_script("moved-sequences"); }
 TEST_CASE("script: rules, partitions, namesakes and triggers where they meet") { run_script("met-features"); }
+TEST_CASE("script: triggers and rules of views know the types of their columns") { run_script("view-triggers"); }
 TEST_CASE("script: ctid") { run_script("ctid"); }
 TEST_CASE("script: ltree") { run_script("ltree"); }
 TEST_CASE("script: money") { run_script("money"); }

@@ -11,6 +11,7 @@
 #include "pg/query/bind/partitions.hpp"
 #include "pg/query/bind/sources.hpp"
 #include "pg/query/tree/build.hpp"
+#include "pg/query/tree/declarations.hpp"
 #include "pg/query/tree/walk.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
@@ -55,19 +56,6 @@ Source changed_source(Binder& binder, const sql::Table& table) {
           view != nullptr ? sql::object_as<sql::PartitionDescriptor>(*view) : nullptr)  // the statement will run on its parent
     (void)binder.aliases.add(partition->root);
   return source_of(table, table.name);
-}
-
-/// For a change that the view's triggers make.
-std::shared_ptr<const sql::Table> view_as_table(const Context& context, const sql::View& view) {
-  auto table = std::make_shared<sql::Table>();
-  table->name = view.name;
-  for (const auto& [name, kind] : context.columns_of_view(view)) {
-    sql::Column& column = table->columns.emplace_back();
-    column.id = table->next_column_id++, column.name = name;
-    if (const sql::Column* const shown = stored_column(context.schema, kind))
-      column.type = declaration_of(context.schema.tables.at(kind.table), *shown);
-  }
-  return table;
 }
 
 /// Temporary views and partitions are also among the schema's tables. nullptr: it is no view to PostgreSQL.
@@ -118,7 +106,8 @@ std::optional<UpdatableView> table_behind(Binder& binder, const sql::View& view,
   std::optional<UpdatableView> out;
   // In a trigger's body SQLite decides each time.
   if (binder.context.is_stored() || has_trigger_for(view, verb, schema)) {
-    out = UpdatableView{view_as_table(binder.context, view)};
+    out =
+        UpdatableView{std::make_shared<const sql::Table>(view_as_table(schema, view.name, binder.context.columns_of_view(view)))};
     out->rows = changed_source(binder, *out->table);
     bind_view_defaults(binder, view, verb, *out);
     return out;

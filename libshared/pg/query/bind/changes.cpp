@@ -228,6 +228,9 @@ void bind_insert(Binder& binder, const Node& insert, Change& change, Scope& scop
       given["valuesLists"] && !given["withClause"] && !given["sortClause"] && !given["limitCount"] && !given["limitOffset"];
   given && !is_list ? bind_inserted_query(binder, insert, change, scope) : bind_inserted_values(binder, insert, change, scope);
   change.lists_columns = insert["cols"] || change.columns.size() != change.table->columns.size();
+  if (insert["onConflictClause"] && change.table->id == 0 && !binder.context.is_stored())
+    unsupported("ON CONFLICT on a view with an INSTEAD OF trigger or a rule", insert["onConflictClause"].offset(),
+                "put it into the trigger");
   if (const Node& clause = insert["onConflictClause"]) change.upsert = bind_upsert(binder, clause, *change.table, scope);
 }
 

@@ -80,6 +80,7 @@ bool may_reread_table(const Change& bound) {
 }
 
 bool has_single_key(const sql::Table& table, const sql::Schema& schema) {
+  if (table.id == 0) return false;  // a view whose triggers make the change
   const auto& key = table.declared_key();
   // The view of a partition has no rowids, and neither has the query that applies a table's policies.
   const bool hides_rowids = table.identity.kind == sql::ObjectKind::partition || sql::RowSecurity::of(schema, table.name).enabled;

@@ -53,6 +53,9 @@ class ReturningRewrite {
   }
 
   Value kept(const Value& value) {
+    if (table_.id == 0 && !rewriter_.context.is_stored())  // a view's rows have no key to find the value by
+      unsupported("RETURNING of another table's column, in a change of a view with an INSTEAD OF trigger or a rule,",
+                  value.offset, "read it in a subquery");
     const auto place = std::ranges::find_if(out_.kept, [&](const Value& one) { return !value.varies() && same(one, value); }) -
                        out_.kept.begin();
     if (place == std::ssize(out_.kept)) out_.kept.push_back(value);
