@@ -62,7 +62,9 @@ std::optional<queries::Value> constructed_range(const Text& text, const Node& ca
   std::vector<queries::Value> ends;
   for (size_t i = 0; i < 2; ++i) {
     const auto [end, has_source] = stored_key({text, given.at(i), parts.at(i)}, table);
-    if (has_source) return std::nullopt;
+    // The catalogs would show the column without its cast, and no range takes a boolean.
+    const sql::Column* const column = end.op == queries::Op::column ? table.find_column(end.name) : nullptr;
+    if (has_source || (column != nullptr && checked_type(column->type) == oid::boolean)) return std::nullopt;
     const uint32_t element = element_of_range(type);
     if (end.type() != element && end.op != queries::Op::null && !(is_integer(end.type()) && queries::is_number(element)))
       unsupported(fmt::format("{}() of other values than {} in an index", name, type_of(element).words), given.at(i).offset());

@@ -265,8 +265,11 @@ Value among(Binder& binder, Value left, std::vector<Value> items, bool negate) {
   for (const Value& item : items)
     shared_number = mixed ? shared_type(shared_number, item.type()).value_or(shared_number) : shared_number;
   if (left.type() == oid::unknown) left = convert(binder, std::move(left), common(binder, items).type);
+  // A single constant makes no list, and is compared as by =.
+  const bool has_reals = shared_number == oid::float4 &&
+                         std::ranges::count_if(items, [](const Value& item) { return item.form != Form::column; }) > 1;
   for (Value& item : items)
-    if (mixed && (item.form == Form::untyped || (item.form == Form::constant && shared_number == oid::float4)))
+    if (mixed && (item.form == Form::untyped || (item.form == Form::constant && has_reals)))
       item = convert(binder, std::move(item), shared_number);
   // So do citexts: beside a text, case counts for the whole list. Columns are no part of that list.
   const auto is_listed_text = [](const Value& item) {
