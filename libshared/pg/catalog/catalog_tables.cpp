@@ -399,8 +399,9 @@ void pg_depend(Rows& out, const Schema& schema) {
       const std::string name = sql::drawn_by(table.columns[i]);
       if (name.empty()) continue;
       const auto stored = sql::find_sequence(schema, name);
-      auto shown = std::ranges::find(sequences, stored ? oid_of(stored->table->id) : 0, &SequenceView::oid);
-      if (shown == sequences.end()) shown = std::ranges::find(sequences, name, &SequenceView::name);  // of an INTEGER PRIMARY KEY
+      if (!stored) continue;
+      const int64_t oid = oid_of(stored->table->id) + (stored->of_key() ? sequence_oids : 0);
+      const auto shown = std::ranges::find(sequences, oid, &SequenceView::oid);
       if (shown != sequences.end() && (shown->table != &table || shown->position != i + 1)) add_default(table, i + 1, *shown);
     }
   }

@@ -11,6 +11,7 @@
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/same_steps.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg::define {
@@ -36,18 +37,6 @@ std::string translated_rule(const RuleCommand& rule, Reading reading) {
   else if (rule.statements.empty()) text += fmt::format(" {};", idle_step);
   reading.text = text += " END";
   return must(trigger_in_sqlite(reading));
-}
-
-/// Compares what follows their relations. SQLite quotes the names that it renames, also those that it renames back.
-bool runs_the_same(std::string_view one, std::string_view other) {
-  const auto words_of = [](std::string_view trigger) {
-    const sql::ParsedStatement s = sql::parse_statement(trigger);
-    std::vector<std::string> words;
-    for (size_t i = s.head.on_table.last; i < s.tokens.size(); ++i)
-      words.push_back(s.is_identifier(i) ? sql::to_lower(s.name(i)) : std::string{s.at(i)});
-    return words;
-  };
-  return words_of(one) == words_of(other);
 }
 
 /// The trigger's condition and steps, without those that translated_rule() adds.
@@ -77,7 +66,7 @@ bool has_valid_source(const sql::Trigger& rule, const sql::Schema& schema, const
   const auto tree = Tree::of(text);
   if (!tree) return false;
   const auto again = caught([&] { return translated_rule(read_rule(tree->root(), rule.table, reading), reading); });
-  return again && runs_the_same(*again, rule.sql);
+  return again && sql::have_same_steps(*again, rule.sql);
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include "pg/query/bind/conversions.hpp"
 #include "pg/query/bind/partial_values.hpp"
 #include "pg/query/bind/relation_columns.hpp"
+#include "pg/query/bind/relation_operands.hpp"
 #include "pg/query/bind/results.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/type/namespaces.hpp"

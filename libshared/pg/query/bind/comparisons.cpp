@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "pg/query/bind/conversions.hpp"
-#include "pg/query/bind/relation_columns.hpp"
+#include "pg/query/bind/relation_operands.hpp"
 #include "pg/query/tree/functions.hpp"
 #include "pg/query/tree/walk.hpp"
 

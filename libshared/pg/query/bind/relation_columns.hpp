@@ -17,11 +17,4 @@ bool follows_path(const Context& context);
 /// Returns the regclass that such a column stands for. The name of a dropped relation stays, and so equals no number.
 Value as_relation(const Value& column);
 
-/// Makes regclass of such a column, or of another untyped value, that is compared with a relation.
-void compare_as_relations(Binder& binder, Value& one, Value& other);
-
-/// Returns what such a column stores for a value: a name that has its schema, unless that is public. A name that finds no relation
-/// stays, because that may only be hidden from the role.
-Value as_stored_relation(Binder& binder, Value value);
-
 }  // namespace ddb::pg::queries
