@@ -306,6 +306,11 @@ test_expect_success 'a dump has each object behind those that it needs, and load
 	)
 '
 
+test_expect_success 'another role cannot hide behind pg_database_owner' '
+	sql --username=boss --command="CREATE ROLE visitor LOGIN" &&
+	! sql --username=visitor --command="SET SESSION AUTHORIZATION pg_database_owner" 2>err && grep "permission denied" err
+'
+
 test_expect_success 'a parallel restore attaches the key of a partition once both keys are there' '
 	pg_dump --format=custom >ordered.pgd && pg_restore --list --verbose ordered.pgd >list &&
 	grep -A1 "INDEX ATTACH public part_1_pkey" list | tail -n 1 >needs &&

@@ -102,6 +102,8 @@ SqlResult<void> SqlConnection::become(const std::string& session_user, const std
     const auto schema = session_->schema();
     if (!schema) return std::unexpected(sql::to_sql_error(schema.error()));
     const sql::Role* const heir = access->find(sql::database_owner(*sql::access_of(**schema)));
+    if (const sql::Role* const own = access->find(state_.login_role); own != nullptr && !own->superuser && own != heir)
+      return refuse("42501", "permission denied to set session authorization");
     acting = heir != nullptr && state_.settings.strictness().forbids(sql::Leniency::unknown_owner) ? heir->name : authenticated_;
   }
   const std::string wanted = sql::equal_nocase(role, "none") ? acting : role;

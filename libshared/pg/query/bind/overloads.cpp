@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "pg/query/bind/conversions.hpp"
+#include "pg/query/bind/relation_columns.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/missing_names.hpp"
 #include "pg/query/tree/walk.hpp"
@@ -219,6 +220,11 @@ Value function_node(Binder& binder, const Fit& fit, std::vector<Value> arguments
 }  // namespace
 
 Value resolve(Binder& binder, std::string_view name, std::vector<Value> arguments, size_t offset) {
+  // These take any type and spell it, and the name that a regclass column stores may mean another relation under this path.
+  static constexpr std::array<std::string_view, 4> spellers{"||", "concat", "concat_ws", "format"};
+  for (Value& argument : arguments)
+    if (is_relation_column(binder, argument) && follows_path(binder.context) && std::ranges::count(spellers, name) > 0)
+      argument = convert(binder, std::move(argument), oid::text);
   auto fit = best_fit(signatures_of(name), arguments, false);
   const bool is_exact = fit.has_value();
   if (!fit) fit = best_fit(sqlite_signatures_of(name), arguments, false);
