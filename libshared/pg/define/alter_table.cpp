@@ -266,7 +266,9 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
       run(SequenceOptions{{{"as", identity_sequence({}, checked_type(now->type)).bytes}}}.changes(schema_, *found));
     return;
   }
-  if (kind == "AT_DropNotNull" && domain_rules(name).not_null) return command_.actions.push_back({});
+  // A second NOT NULL is the column's own, and may go.
+  if (kind == "AT_DropNotNull" && domain_rules(name).not_null && descriptor_of(table).column(name).not_nulls.size() < 2)
+    return command_.actions.push_back({});
   if (const std::string words = kind == "AT_ColumnDefault" && !given ? domain_rules(name).default_words : ""; !words.empty())
     return change(text, "ALTER " + sql::quote_name(name) + " SET DEFAULT " + words);
   if (kind == "AT_DropNotNull") check_no_equal_nulls(table, name, true);
