@@ -317,21 +317,21 @@ bool any_computes_at_level_14(const auto& tables, const auto& views, const auto&
   return std::ranges::any_of(tables, has_such) || std::ranges::any_of(views, computes) || std::ranges::any_of(triggers, computes);
 }
 
-bool any_aggregates_at_level_15(const auto& views, const auto& triggers) {
-  const auto aggregates = [](const auto& object) {
-    const auto& functions = descriptor_of(object).uses.functions;
-    return functions.contains("pg_float4_sum") || functions.contains("pg_float4_sum_over") || functions.contains("pg_in_order");
+bool any_calls_at_level_15(const auto& views, const auto& triggers) {
+  static constexpr std::array names{"pg_float4_sum", "pg_float4_sum_over", "pg_in_order", "pg_relation_name", "pg_sequence_name"};
+  const auto calls = [](const auto& object) {
+    return std::ranges::any_of(names, [&](const char* name) { return descriptor_of(object).uses.functions.contains(name); });
   };
-  return std::ranges::any_of(views, aggregates) || std::ranges::any_of(triggers, aggregates);
+  return std::ranges::any_of(views, calls) || std::ranges::any_of(triggers, calls);
 }
 
 }  // namespace
 
 SchemaLevel level_of(const Schema& schema) {
   using std::views::values;
-  if (any_aggregates_at_level_15(values(schema.views), values(schema.triggers))) return {15, "0.6.0"};
+  if (any_calls_at_level_15(values(schema.views), values(schema.triggers))) return {15, "0.6.0"};
   for (const OpenMigration& open : schema.open)
-    if (any_aggregates_at_level_15(open.next.objects, open.next.triggers)) return {15, "0.6.0"};
+    if (any_calls_at_level_15(open.next.objects, open.next.triggers)) return {15, "0.6.0"};
   if (any_computes_at_level_14(values(schema.tables), values(schema.views), values(schema.triggers))) return {14, "0.5.0"};
   for (const OpenMigration& open : schema.open)
     if (any_computes_at_level_14(open.next.tables, open.next.objects, open.next.triggers)) return {14, "0.5.0"};
