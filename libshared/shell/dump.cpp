@@ -43,7 +43,7 @@ class Dump {
       if (auto told = sink_.statement(sql); !told) return told;
     for (const auto& [id, table] : schema_->tables) {
       if (!wanted(table.name)) continue;
-      const sql::Table& dumped = as_dumped(table);
+      const sql::Table& dumped = options_.left_out ? as_portable(table) : table;
       if (auto told = sink_.is_sqlite_file() && has_stored_columns(dumped) ? as_stored(dumped) : whole(dumped); !told)
         return told;
     }
@@ -146,8 +146,7 @@ class Dump {
     return {};
   }
 
-  const sql::Table& as_dumped(const sql::Table& table) {
-    if (!options_.left_out) return table;
+  const sql::Table& as_portable(const sql::Table& table) {
     PortableTable portable = portable_table(table, Defaults::kept);
     for (const std::string& lost : portable.lost) options_.left_out("left out, because SQLite cannot compute it: " + lost);
     return portable_[table.id] = std::move(portable.table);

@@ -68,9 +68,11 @@ TEMPLATES = {
     "<varchar> ~ '^a'; <char> !~ 'a $'; <text> ~* 'b'; <varchar> = <char>; <text> = <char>; <varchar> < <text>; "
     '<text> < \'a\' COLLATE "C"; <text> COLLATE "sv-x-icu" > <text>; <text> = <text> COLLATE caseless; <int> < <numeric>; '
     "<real> = <float>; <date> < <stamp>; <int> = ANY (<ints>); <int> <> ALL ('{1,2}'); <ints> @> <ints>; <texts> && <texts>; "
-    "jsonb_path_exists(<jsonb>, '$.a ? (@ > 0)'); <jsonb> @? '$.a'; <texts><@<texts>; (<texts>)[1:<int>] = <texts>; <.ints>[<.int>] = 1; "
+    "jsonb_path_exists(<jsonb>, '$.a ? (@ > 0)'); <jsonb> @? '$.a'; <texts><@<texts>; "
+    "(<texts>)[1:<int>] = <texts>; <.ints>[<.int>] = 1; "
     "<jsonb> ? 'a'; <jsonb> @> <jsonb>; <range> @> <int>; <range> && <range>; <int>::bool; starts_with(<text>, 'a')",
-    "int": "<int> + <int>; <int> - <int>; <int> * <int>; <int> / 2; <int> % 3; - <int>; abs(<int>); @<int>; <int>#<int>; <int> & 3; <bool>::int; "
+    "int": "<int> + <int>; <int> - <int>; <int> * <int>; <int> / 2; <int> % 3; - <int>; abs(<int>); "
+    "@<int>; <int>#<int>; <int> & 3; <bool>::int; "
     "length(<text>); char_length(<char>); octet_length(<char>); length(<bytea>); length(<varbit>); <date> - <date>; "
     "cardinality(<ints>); (<ints>)[1]; CAST(<numeric> AS int); <bit>::int; position('b' IN <text>); twice(<int>); lower(<range>)",
     "big": "<big> + <int>; <int>::bigint; <big> / 2",

@@ -155,11 +155,12 @@ std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
   return "ALTER TABLE";
 }
 
-/// Returns the column of a SET NOT NULL if only its domain forbids NULL so far. Its own NOT NULL must outlast that of the domain.
+/// Returns the column of a SET or DROP NOT NULL if only its domain forbids NULL so far.
 static const sql::Column* filled_by_domain(const sql::Schema& schema, const sql::Table& table, const std::string& statement) {
   const auto change = schema.types.empty() ? std::nullopt : sql::parse_alter_table(statement);
-  const bool sets = change && change->change == sql::AlterTable::Change::set_not_null;
-  const sql::Column* const column = sets ? table.find_column(change->name) : nullptr;
+  using enum sql::AlterTable::Change;
+  const bool is_of_nulls = change && (change->change == set_not_null || change->change == drop_not_null);
+  const sql::Column* const column = is_of_nulls ? table.find_column(change->name) : nullptr;
   return column != nullptr && has_not_null_of_domain(schema, table, *column) ? column : nullptr;
 }
 
@@ -173,8 +174,12 @@ void AlterDefiner::act(const AlterCommand& command, const AlterCommand::Action& 
   const auto* table = schema->find_table(command.table);
   if (action.relaxes_column && table != nullptr) check_may_be_null(*table, action.sql);
   const bool is_stored = table != nullptr && !temporary && !schema->views.contains(table->id);
-  if (const sql::Column* const filled = is_stored ? filled_by_domain(*schema, *table, action.sql) : nullptr)
+  if (const sql::Column* const filled = is_stored ? filled_by_domain(*schema, *table, action.sql) : nullptr) {
+    check_owner(*table, "table");
+    if (action.relaxes_column) return;
+    // The column's own NOT NULL must outlast that of the domain.
     return begin(), restate({{table->id, sql::with_second_not_null(table->sql, filled->name)}});
+  }
   std::string sql = action.sql;
   std::string constraint = called;
   // What has no name of its own is called as its table is, schema and all.

@@ -222,8 +222,12 @@ Value function_node(Binder& binder, const Fit& fit, std::vector<Value> arguments
 Value resolve(Binder& binder, std::string_view name, std::vector<Value> arguments, size_t offset) {
   // These take any type and spell it, and the name that a regclass column stores may mean another relation under this path.
   static constexpr std::array<std::string_view, 4> spellers{"||", "concat", "concat_ws", "format"};
+  const auto spells = [&] {
+    const bool appends = name == "||" && std::ranges::any_of(arguments, [](const Value& one) { return is_array(one.type()); });
+    return !appends && std::ranges::count(spellers, name) > 0;
+  };
   for (Value& argument : arguments)
-    if (is_relation_column(binder, argument) && follows_path(binder.context) && std::ranges::count(spellers, name) > 0)
+    if (is_relation_column(binder, argument) && follows_path(binder.context) && spells())
       argument = convert(binder, std::move(argument), oid::text);
   auto fit = best_fit(signatures_of(name), arguments, false);
   const bool is_exact = fit.has_value();
