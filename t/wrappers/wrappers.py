@@ -355,7 +355,7 @@ class Filled(Wrapper):
         columns = run.columns(table)
         query = f"SELECT {', '.join(columns)} FROM {table}"
         rows = run.ask_peer(query)
-        if not rows or not agree(query, run.ours.send(query), Answer(rows)):
+        if not rows or not columns or not agree(query, run.ours.send(query), Answer(rows)):
             return
         if not all(re.fullmatch(r"-?\d{1,3}", row[0] or "0") for row in rows):
             return
