@@ -14,7 +14,7 @@ older=':!libshared/sql/schema/foreign_key.cpp :!libshared/sql/execute/plan.cpp :
 	:!libshared/sql/schema/shadow_catalog.cpp :!libshared/sql/numbering/sequence.cpp
 	:!libshared/sql/numbering/row_ids.hpp :!libshared/sql/parse/schema.cpp :!libshared/sql/row/row_expressions.cpp
 	:!libshared/sql/condition/index_expressions.cpp :!libshared/pg/catalog/constraints.cpp :!libshared/pg/catalog/settings.cpp
-	:!libshared/pg/protocol/copy_in.cpp :!libshared/pg/type/zone.cpp :!libshared/pg/type/zone.hpp'
+	:!libshared/pg/protocol/copy_in.cpp :!libshared/pg/type/zone.cpp :!libshared/pg/type/zone.hpp :!libshared/shell/dump.cpp'
 git -C "$top" cat-file -e "$release^{commit}" 2>/dev/null || test_skip_all 'no history: it is not a clone'
 command -v clang-format-19 >/dev/null || test_skip_all 'no clang-format 19: versions lay code out differently'
 

@@ -43,9 +43,8 @@ class Dump {
       if (auto told = sink_.statement(sql); !told) return told;
     for (const auto& [id, table] : schema_->tables) {
       if (!wanted(table.name)) continue;
-      const sql::Table& dumped = options_.left_out ? as_portable(table) : table;
-      if (auto told = sink_.is_sqlite_file() && has_stored_columns(dumped) ? as_stored(dumped) : whole(dumped); !told)
-        return told;
+      const sql::Table& dumped = as_dumped(table);
+      if (auto told = sink_.is_sqlite_file() && has_stored_columns(dumped) ? as_stored(dumped) : whole(dumped); !told) return told;
     }
     if (auto told = sequences(); !told) return told;
     for (const char* name : {"user_version", "application_id"})
@@ -98,8 +97,7 @@ class Dump {
     // A loaded table is closed to other roles, but a function, a schema and the database, whose name is empty, are open to all.
     const auto is_open = [&](const auto& one) {
       const sql::SchemaObject* const object = schema_->find_object(one.first);
-      return one.first.empty() ||
-             (object != nullptr && (object->kind() == sql::ObjectKind::routine || object->kind() == sql::ObjectKind::schema));
+      return one.first.empty() || (object != nullptr && (object->kind() == sql::ObjectKind::routine || object->kind() == sql::ObjectKind::schema));
     };
     // SE22: without its owner, a view or a trigger would act with the rights of whoever loads it.
     const auto acts = [&](const auto& one) {
@@ -111,8 +109,7 @@ class Dump {
     const bool has_invokers = schema_->access && !schema_->access->invoker_views.empty();
     if (std::ranges::none_of(listed.found, is_open) && std::ranges::none_of(listed.found, acts) && !has_invokers) return {};
     for (const auto& [name, statements] : listed.found) {
-      if (!wanted(name) || (!name.empty() && schema_->find_table(name) == nullptr && schema_->find_object(name) == nullptr))
-        continue;
+      if (!wanted(name) || (!name.empty() && schema_->find_table(name) == nullptr && schema_->find_object(name) == nullptr)) continue;
       if (sink_.keeps_rights()) {
         if (auto told = sink_.statement("PRAGMA rights=" + sql::quote_text(statements)); !told) return told;
       } else if (schema_->find_routine(name) != nullptr) {
@@ -138,15 +135,15 @@ class Dump {
   Result<void> as_stored(const sql::Table& table) {
     if (auto told = whole(with_stored_values(table)); !told) return told;
     const std::string steps[] = {"PRAGMA writable_schema=ON",
-                                 "UPDATE sqlite_schema SET sql=" + sql::quote_text(table.sql) +
-                                     " WHERE type='table' AND name=" + sql::quote_text(table.name),
+                                 "UPDATE sqlite_schema SET sql=" + sql::quote_text(table.sql) + " WHERE type='table' AND name=" + sql::quote_text(table.name),
                                  "PRAGMA writable_schema=RESET"};
     for (const std::string& step : steps)
       if (auto told = sink_.statement(step); !told) return told;
     return {};
   }
 
-  const sql::Table& as_portable(const sql::Table& table) {
+  const sql::Table& as_dumped(const sql::Table& table) {
+    if (!options_.left_out) return table;
     PortableTable portable = portable_table(table, Defaults::kept);
     for (const std::string& lost : portable.lost) options_.left_out("left out, because SQLite cannot compute it: " + lost);
     return portable_[table.id] = std::move(portable.table);
@@ -182,8 +179,7 @@ class Dump {
   /// A CHECK may call a user's function. That may use types and schemas.
   std::map<uint64_t, std::string> needed_by_rows() const {
     std::map<uint64_t, std::string> found;
-    if (std::ranges::none_of(schema_->tables, [](const auto& entry) { return sql::calls_routine(entry.second.sql); }))
-      return found;
+    if (std::ranges::none_of(schema_->tables, [](const auto& entry) { return sql::calls_routine(entry.second.sql); })) return found;
     for (const auto& [id, view] : schema_->objects()) {
       if (!schema_->views.contains(id) && wanted(view.name)) found[id] = view.sql;
     }
@@ -197,8 +193,7 @@ class Dump {
       if (!wanted(table.name)) continue;
       const auto changed = portable_.find(id);
       for (const sql::Index& index : (changed == portable_.end() ? table : changed->second).indexes)
-        if (!index.sql.empty() && index.state == sql::IndexState::public_)
-          found[index.id] = sql::with_key_orders_hidden(index.sql);
+        if (!index.sql.empty() && index.state == sql::IndexState::public_) found[index.id] = sql::with_key_orders_hidden(index.sql);
     }
     for (const auto& [id, view] : schema_->objects())
       if (wanted(view.name)) found[id] = view.sql;
@@ -293,14 +288,12 @@ class Dump {
     for (const auto& [name, last] : *of_sqlite) {
       const std::string text = sql::quote_text(name);
       if (auto told = sink_.statement("DELETE FROM sqlite_sequence WHERE name=" + text); !told) return told;
-      if (auto told = sink_.statement("INSERT INTO sqlite_sequence VALUES(" + text + "," + std::to_string(last) + ")"); !told)
-        return told;
+      if (auto told = sink_.statement("INSERT INTO sqlite_sequence VALUES(" + text + "," + std::to_string(last) + ")"); !told) return told;
     }
     const auto of_keys = counters("PRAGMA key_sequences");
     if (!of_keys) return std::unexpected(of_keys.error());
     for (const auto& [name, last] : *of_keys)
-      if (auto told = sink_.statement("PRAGMA key_sequences=" + sql::quote_text(name + "=" + std::to_string(last))); !told)
-        return told;
+      if (auto told = sink_.statement("PRAGMA key_sequences=" + sql::quote_text(name + "=" + std::to_string(last))); !told) return told;
     return {};
   }
 
