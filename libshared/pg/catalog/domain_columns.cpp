@@ -43,15 +43,22 @@ bool has_default_of_domain(const sql::Schema& schema, const sql::Table& table, c
   return define::caught([&] { return rules.gives_default(define::Text{reading}, table); }).value_or(false);
 }
 
+bool is_in_primary_key(const sql::Table& table, const sql::Column& column) {
+  return std::ranges::any_of(indexes_of(table), [&](const IndexView& index) {
+    return index.primary &&
+           std::ranges::count(std::span{index.columns}.first(index.keys), column.id, &sql::KeyColumn::column) > 0;
+  });
+}
+
 bool has_not_null_of_domain(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {
   if (!column.not_null || schema.types.empty()) return false;
   const auto& declared = descriptor_of(table).column(column.name);
   if (declared.domain.empty() || declared.not_nulls.size() > 1) return false;  // the second NOT NULL is the column's own
-  const auto has_it_as_key = [&](const IndexView& index) {
-    return index.primary &&
-           std::ranges::count(std::span{index.columns}.first(index.keys), column.id, &sql::KeyColumn::column) > 0;
-  };
-  return define::DomainRules::of(schema, table, column).not_null && std::ranges::none_of(indexes_of(table), has_it_as_key);
+  return define::DomainRules::of(schema, table, column).not_null && !is_in_primary_key(table, column);
+}
+
+bool has_own_not_null(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {
+  return (column.not_null || column.id == table.rowid_alias) && !has_not_null_of_domain(schema, table, column);
 }
 
 std::vector<ConstraintView> declared_constraints(const sql::Schema& schema) {

@@ -16,8 +16,11 @@ constexpr bool is_domain_array(int64_t oid) { return oid / domain_array_oids == 
 /// Returns the number of the type's domain, or of the array of that; without a domain, the type's own.
 int64_t declared_oid(const sql::Schema& schema, const DeclaredType& type);
 bool has_default_of_domain(const sql::Schema& schema, const sql::Table& table, const sql::Column& column);
+bool is_in_primary_key(const sql::Table& table, const sql::Column& column);
 /// True if only its domain keeps NULL from the column.
 bool has_not_null_of_domain(const sql::Schema& schema, const sql::Table& table, const sql::Column& column);
+/// True if the column would refuse NULL without its domain too.
+bool has_own_not_null(const sql::Schema& schema, const sql::Table& table, const sql::Column& column);
 /// Returns constraints_of() without those of domains.
 std::vector<ConstraintView> declared_constraints(const sql::Schema& schema);
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "pg/define/domain_rules.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition_parts.hpp"
 #include "pg/define/stored_expression.hpp"
@@ -99,6 +100,12 @@ class PartitionTables {
     table.sql.insert(place, "CONSTRAINT " + sql::quote_name(name) + " ");
   }
 
+  /// A column's own NOT NULL stands behind that of its domain.
+  bool is_filled_by_domain(const sql::Column& column) const {
+    return define::DomainRules::of(schema_, root_, column).not_null &&
+           descriptor_of(root_).column(column.name).not_nulls.size() < 2;
+  }
+
   /// Returns the column's text.
   std::string add_column(sql::Table& table, size_t position, const Partition& partition, const std::vector<std::string>& filled,
                          bool is_detached) const {
@@ -111,7 +118,8 @@ class PartitionTables {
     }
     if (const auto own = partition.defaults.find(column.name); own != partition.defaults.end())
       column.default_sql = own->second, value = own->second.empty() ? "" : "(" + own->second + ")";
-    if (is_named(filled, column.name) && !std::exchange(column.not_null, true)) text += " NOT NULL";
+    if (is_named(filled, column.name) && (!std::exchange(column.not_null, true) || is_filled_by_domain(root_.columns[position])))
+      text += " NOT NULL";
     return value.empty() ? text : text + " DEFAULT " + value;
   }
 

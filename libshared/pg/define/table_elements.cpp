@@ -427,7 +427,9 @@ class ElementWriter {
       if (has_no_columns(table->columns)) break;
       out_.columns.push_back(copied_column(*table, column, options, text.reading().strictness));
       DomainRules rules = DomainRules::of(schema_, *table, column);
-      rules.not_null = false;  // it is copied anyway
+      // One NOT NULL is copied anyway. A second one is the column's own, as is that of a key.
+      rules.not_null = rules.not_null && (descriptor_of(*table).column(column.name).not_nulls.size() > 1 ||
+                                          std::ranges::count(table->primary_key, column.id, &sql::KeyColumn::column) > 0);
       if ((options & (column.generated == sql::Generated::no ? like_defaults : like_generated)) != 0) rules.default_words.clear();
       out_.columns.back() += rules.clauses(text, table_);
       std::ranges::move(rules.stored_checks(text, *table), std::back_inserter(of_domains));

@@ -97,9 +97,7 @@ void check_may_be_null(const sql::Table& table, const std::string& alter) {
   if (column == nullptr) return;
   if (sql::identity_of(*column) != sql::Identity::none)
     stop("42601", fmt::format("column \"{}\" of relation \"{}\" is an identity column", column->name, table.name));
-  for (const IndexView& index : indexes_of(table))
-    if (index.primary && std::ranges::count(std::span{index.columns}.first(index.keys), column->id, &sql::KeyColumn::column) > 0)
-      stop("42P16", fmt::format("column \"{}\" is in a primary key", column->name));
+  if (is_in_primary_key(table, *column)) stop("42P16", fmt::format("column \"{}\" is in a primary key", column->name));
 }
 
 /// False: the plain statement has to run, which words what is wrong.

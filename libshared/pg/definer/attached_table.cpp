@@ -6,6 +6,7 @@
 #include <span>
 
 #include "pg/catalog/constraints.hpp"
+#include "pg/catalog/domain_columns.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/shown_default.hpp"
 #include "pg/define/trigger.hpp"
@@ -43,7 +44,7 @@ void AttachedTable::check_columns() const {
       stop("42804", fmt::format(R"(child table "{}" has different type for column "{}")", own_table.name, wanted.name));
     if (a.collation != b.collation)
       stop("42P21", fmt::format(R"(child table "{}" has different collation for column "{}")", own_table.name, wanted.name));
-    if (wanted.not_null && !own->not_null && own->id != own_table.rowid_alias)
+    if (wanted.not_null && has_own_not_null(schema_, parent, wanted) && !has_own_not_null(schema_, own_table, *own))
       stop("42804", fmt::format("column \"{}\" in child table must be marked NOT NULL", wanted.name));
     if (generation_text(schema_, own_table, *own) != generation_text(schema_, parent, wanted))
       define::unsupported(fmt::format("another generated value of column \"{}\" in a partition", wanted.name),
@@ -88,7 +89,7 @@ std::vector<OwnConstraint> AttachedTable::constraints(const std::string& conditi
   const sql::Table& parent = *ancestors_.front();
   for (const sql::Column& column : table_->columns) {
     const sql::Column& above = *parent.find_column(column.name);
-    if ((column.not_null || column.id == table_->rowid_alias) && !above.not_null && above.id != parent.rowid_alias)
+    if (has_own_not_null(schema_, *table_, column) && !has_own_not_null(schema_, parent, above))
       out.push_back(OwnConstraint::not_null(condition, above.name));
   }
   return out;

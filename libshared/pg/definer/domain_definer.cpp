@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "pg/catalog/domain_columns.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/stored_expression.hpp"
 #include "pg/definer/partition_store.hpp"
@@ -134,7 +135,17 @@ void DomainDefiner::step(const std::string& table, const AdoptDomain& change) {
   change_rules(table, {change.column});
 }
 
-void DomainDefiner::change_rules(const std::string& table, const define::DomainRules& before) {
+/// ALTER TABLE would take the NOT NULL of the table's partitions too, and refuse that of a key.
+void DomainDefiner::drop_not_null(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {
+  const std::string alter = " ALTER COLUMN " + sql::quote_name(column.name);
+  if (is_in_primary_key(table, column)) return;
+  execute({"ALTER TABLE " + sql::quote_name(table.name) + alter + " DROP NOT NULL"});
+  for (const Partition& partition : partitions_of(schema, table.name))
+    if (is_in_primary_key(*schema.find_table(partition.name), column))
+      perform_all({"ALTER TABLE " + qualified_name(schema, partition.name) + alter + " SET NOT NULL"});
+}
+
+void DomainDefiner::change_rules(const std::string& table, define::DomainRules before) {
   const auto schema = with_temporaries();
   const sql::Table& stored = *schema->find_table(table);
   const sql::Column& column = *stored.find_column(before.column);
@@ -143,6 +154,8 @@ void DomainDefiner::change_rules(const std::string& table, const define::DomainR
   const auto next = define::DomainRules::of(*schema, stored, column);
   if (next.not_null && !before.not_null && column.not_null)
     restate({{stored.id, sql::with_second_not_null(stored.sql, column.name)}});
+  if (before.not_null && !next.not_null && stored.id < temporary_ids)
+    drop_not_null(*schema, stored, column), before.not_null = false;
   for (const std::string& action : before.changes_to(next, define::Text{reading}, stored))
     perform_all({fmt::format("ALTER TABLE {} {}", qualified_name(*schema, table), action)});
   // SET DEFAULT has reached all partitions, but a column's own DEFAULT outranks that of its domain.

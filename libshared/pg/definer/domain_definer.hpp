@@ -18,7 +18,8 @@ class DomainDefiner : public Definer {
   void step(const std::string& table, const AdoptDomain& change);
 
  private:
-  void change_rules(const std::string& table, const define::DomainRules& before);
+  void change_rules(const std::string& table, define::DomainRules before);
+  void drop_not_null(const sql::Schema& schema, const sql::Table& table, const sql::Column& column);
   void check_parts_again(const std::string& table, define::DomainRules rules);
 };
 

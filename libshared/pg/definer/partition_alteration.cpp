@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "pg/catalog/domain_columns.hpp"
 #include "pg/define/column_default.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition_table.hpp"
@@ -82,11 +83,12 @@ void PartitionAlteration::act(const sql::Schema& before, const Partition& partit
     case TableChange::drop_constraint:
     case TableChange::rename_constraint: return drop_or_rename(table, partition, change, action);
     case TableChange::set_not_null:
-      return altered_column(table, change.name).not_null ? void() : set_not_null(partition, change.name);
+      return has_own_not_null(before, table, altered_column(table, change.name)) ? void() : set_not_null(partition, change.name);
     case TableChange::drop_not_null:
       if (sql::identity_of(altered_column(table, change.name)) != sql::Identity::none)
         stop("42601", fmt::format(R"(column "{}" of relation "{}" is an identity column)", change.name, partition.name));
-      if (altered_column(*before.find_table(parent_of(before, partition)), change.name).not_null)
+      if (const sql::Table& parent = *before.find_table(parent_of(before, partition));
+          has_own_not_null(before, parent, altered_column(parent, change.name)))
         stop("42P16", "column \"" + change.name + "\" is marked NOT NULL in parent table");
       return follow(before, action);
     case TableChange::set_default:
@@ -101,7 +103,7 @@ std::string PartitionAlteration::primary_key_index(const sql::Table& table, cons
                                                    const sql::AddPrimaryKey& key) {
   if (own_primary_key(table) != nullptr) stop("42P16", "multiple primary keys for table \"" + table.name + "\" are not allowed");
   for (const std::string& column : key.columns)
-    if (!altered_column(table, column).not_null) set_not_null(partition, column);
+    if (!has_own_not_null(*with_temporaries(), table, altered_column(table, column))) set_not_null(partition, column);
   const sql::ParsedStatement s = sql::parse_statement(key.constraint);
   const sql::TableDescriptor::Key said = sql::TableDescriptor::decode(s, s.all()).primary_key();
   std::vector<std::string> terms;
