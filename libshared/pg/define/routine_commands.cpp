@@ -38,8 +38,16 @@ DropFunctionCommand::Name named_routine(const Node& function, std::string_view k
   }
   for (const Node& type : function["objargs"])
     if (kind == "OPERATOR" && type["names"]) named.arguments.push_back(argument_of_type(type, reading));
-  return DropFunctionCommand::Name{routine_name(function["objname"], reading.schema, reading.path),
-                                   function["args_unspecified"] ? std::nullopt : std::optional{named.signature()}};
+  DropFunctionCommand::Name first{routine_name(function["objname"], reading.schema, reading.path),
+                                  function["args_unspecified"] ? std::nullopt : std::optional{named.signature()}};
+  for (const queries::Callee& one : routines_named(function["objname"], reading.schema, reading.path)) {
+    if (sql::same_name(one.name, first.name)) continue;  // the others are overloads further along the path
+    if (!first.types) stop("42725", fmt::format("function name \"{}\" is not unique", function["objname"].back().text()));
+    if (DropFunctionCommand::Name other{one.name, first.types};
+        first.views_in(reading.schema).empty() && !other.views_in(reading.schema).empty())
+      return other;
+  }
+  return first;
 }
 
 /// The stored name of the view that holds it. 42883, 42725.

@@ -27,9 +27,12 @@ std::string with_schemas(const std::string& expression, const std::string& table
   constexpr size_t tail = std::string_view{"\n)"}.size();
   const std::string query = folded(policy_query(schema, table, expression));
   const size_t begin = folded(policy_query(schema, table, "")).size() - tail;
+  const auto bound = [&](const std::string& text) {
+    return stored_query(text, {.text = "", .schema = schema, .path = path}, true);
+  };
   const auto resolved = [&](const std::vector<std::string>& schemas) {
     const auto translated = [&]() -> std::optional<std::string> {
-      const auto stored = stored_query(query, {.text = "", .schema = schema, .path = path}, true);
+      const auto stored = bound(query);
       return stored ? std::optional{stored->sql} : std::nullopt;
     };
     return qualified_names(query, schema, schemas, Spelling::qualified, translated)
@@ -37,7 +40,10 @@ std::string with_schemas(const std::string& expression, const std::string& table
         .apply(begin, query.size() - tail);
   };
   const std::string found = resolved(path);
-  return found == resolved({}) ? expression : found;
+  if (found == resolved({})) return expression;
+  // What is refused as it was written must not pass with other names, such as a function's namesake.
+  if (auto written = bound(query); !written && bound(policy_query(schema, table, found))) must(unplaced(std::move(written)));
+  return found;
 }
 
 }  // namespace

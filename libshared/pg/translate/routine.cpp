@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 #include <functional>
+#include <set>
 #include <utility>
 
 #include "pg/parse/folding.hpp"
@@ -321,14 +322,22 @@ std::vector<queries::Callee> routines_named(const Node& names, const sql::Schema
   const std::string name = routine_name(names, schema, path);
   // A function of public is found outside the path too, but must not hide a built-in one then.
   if (names.size() == 1 && path && std::ranges::count(*path, "public") == 0 && queries::is_built_in(name)) return out;
-  for (const auto& [id, view] : schema.routines) {
-    if (!sql::same_name(sql::without_arguments(view.name), name)) continue;
-    auto found = Routine::of(view);
-    if (!found) continue;
-    found->restricted = schema.access && (sql::is_restricted(*schema.access, id) ||
-                                          sql::is_closed(*schema.access, sql::scope_of(schema, view.name)));
-    out.push_back(static_cast<queries::Callee&&>(*found));
-  }
+  std::set<std::string> signatures;  // a function hides one with the same arguments further along the path
+  const auto add_where = [&](const auto& is_meant) {
+    for (const auto& [id, view] : schema.routines) {
+      auto found = is_meant(view) ? Routine::of(view) : std::nullopt;
+      if (!found || !signatures.insert(found->signature()).second) continue;
+      found->restricted = schema.access && (sql::is_restricted(*schema.access, id) ||
+                                            sql::is_closed(*schema.access, sql::scope_of(schema, view.name)));
+      out.push_back(static_cast<queries::Callee&&>(*found));
+    }
+  };
+  add_where([&](const sql::SchemaObject& view) { return sql::same_name(sql::without_arguments(view.name), name); });
+  if (out.empty() || names.size() > 1 || !path) return out;
+  const std::string_view first = place_of(schema, out.front().stored_name()).schema;
+  for (const std::string& space : *path)
+    if (const Place place{space, names.back().text()}; space != first && !space.starts_with("pg_"))
+      add_where([&](const sql::SchemaObject& view) { return view.identity.place() == place; });
   return out;
 }
 

@@ -112,8 +112,8 @@ Value apply_named_operator(Binder& binder, const Node& node, Value left, Value r
       const uint32_t wanted = declared_kind(binder, with_type_bound(context.schema, one.arguments[place].type)).type;
       return given == wanted ? (++same_types, true) : is_implicit(given, wanted);
     };
-    if (one.arguments.size() == 2 && takes(0, left.type()) && takes(1, right.type()))
-      function = one.name, is_exact |= same_types == 2;
+    if (one.arguments.size() != 2 || !takes(0, left.type()) || !takes(1, right.type())) continue;
+    if (function.empty() || (same_types == 2 && !is_exact)) function = one.name, is_exact = same_types == 2;
   }
   if (function.empty()) return apply_operator(binder, symbol, std::move(left), std::move(right), node.offset());
   try {
@@ -265,12 +265,16 @@ Value among(Binder& binder, Value left, std::vector<Value> items, bool negate) {
   for (const Value& item : items)
     shared_number = mixed ? shared_type(shared_number, item.type()).value_or(shared_number) : shared_number;
   if (left.type() == oid::unknown) left = convert(binder, std::move(left), common(binder, items).type);
-  // A single constant makes no list, and is compared as by =.
-  const bool has_reals = shared_number == oid::float4 &&
-                         std::ranges::count_if(items, [](const Value& item) { return item.form != Form::column; }) > 1;
-  for (Value& item : items)
-    if (mixed && (item.form == Form::untyped || (item.form == Form::constant && has_reals)))
-      item = convert(binder, std::move(item), shared_number);
+  // What names no column forms a list of one type. A single such item is compared as by =.
+  const auto is_listed = [](const Value& item) { return !item.has(Trait::column); };
+  uint32_t listed_number = left.type();
+  for (const Value& item : items)
+    if (mixed && is_listed(item)) listed_number = shared_type(listed_number, item.type()).value_or(listed_number);
+  const bool has_reals = mixed && listed_number == oid::float4 && std::ranges::count_if(items, is_listed) > 1;
+  for (Value& item : items) {
+    if (has_reals && is_listed(item)) item = convert(binder, std::move(item), oid::float4);
+    else if (mixed && item.form == Form::untyped) item = convert(binder, std::move(item), shared_number);
+  }
   // So do citexts: beside a text, case counts for the whole list. Columns are no part of that list.
   const auto is_listed_text = [](const Value& item) {
     return item.form != Form::column && (item.type() == oid::text || item.type() == oid::varchar);

@@ -252,6 +252,18 @@ bool is_built_in_better(Binder& binder, std::string_view name, const Callee& cal
   return fit < -1 || std::ranges::any_of(signatures_of(name), is_better);
 }
 
+/// Of two functions in different schemas that take a call's arguments as the same types, the first on the path is meant.
+bool precedes(const Callee& first, const Callee& later, size_t count) {
+  const auto type_at = [](const Callee& one, size_t place) {
+    std::string_view type = one.arguments[std::min(place, one.arguments.size() - 1)].type;
+    if (one.variadic && place + 1 >= one.arguments.size() && type.ends_with("[]")) type.remove_suffix(2);
+    return type;
+  };
+  bool is_alike = first.name != later.name;
+  for (size_t i = 0; i < count; ++i) is_alike = is_alike && type_at(first, i) == type_at(later, i);
+  return is_alike;
+}
+
 /// nullopt: no function of a user's has this name, or one of PostgreSQL's fits better.
 std::optional<Choice> choose(Binder& binder, const Node& node, Scope& scope, bool procedure) {
   const Node& names = node["funcname"];
@@ -276,6 +288,7 @@ std::optional<Choice> choose(Binder& binder, const Node& node, Scope& scope, boo
     Polymorphs own;
     const auto fit = fit_of(binder, callee, node, given, own);
     if (!fit || (best != nullptr && *fit < best_fit)) continue;
+    if (best != nullptr && *fit == best_fit && precedes(*best, callee, given.size())) continue;
     ties = best != nullptr && *fit == best_fit;
     best = &callee, best_fit = *fit, polymorphs = std::move(own);
   }
@@ -291,6 +304,11 @@ std::optional<Choice> choose(Binder& binder, const Node& node, Scope& scope, boo
   if (best->procedure != procedure)
     stop("42809", called + (procedure ? " is not a procedure" : " is a procedure"), node.offset());
   if (best->returns == "trigger") stop("0A000", "trigger functions can only be called as triggers", node.offset());
+  // The source of a definition is stored with the first schema on the path that has the name.
+  const Context& context = binder.context;
+  if (best->name != candidates.front().name && (context.view || context.is_stored() || context.resolutions != nullptr))
+    unsupported(fmt::format("in a definition, a call of {} that passes over its namesake in another schema", names.back().text()),
+                node.offset(), "write the function's schema");
   if (binder.context.resolutions != nullptr && binder.inlining.empty()) note_call(binder, node, *best, given);
   return Choice{std::move(*best), std::move(given), std::move(polymorphs)};
 }
