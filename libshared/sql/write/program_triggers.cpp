@@ -189,6 +189,11 @@ ProgramTriggers::Known::Known(const Schema& schema, Routines& routines, sqlite3*
     if (table == nullptr) continue;
     follow_generated_columns(*set, *table);
     set->is_partitioned = descriptor_of(*table).partition_key.has_value();
+    if (!set->is_partitioned || !set->has_for_rows(Timing::before, Event::insert)) continue;
+    for (const Partition& partition : partitions_of(schema, table->name)) {
+      auto& names = set->ancestors[partition.id] = {{partition.id, partition.name}};
+      for (const Partition& above : ancestors_of(schema, partition)) names[above.id] = above.name;
+    }
   }
   for (const Trigger& trigger : own)
     if (!add_program(trigger, temporary) && descriptor_of(trigger).uses.functions.contains("pg_fires"))
@@ -281,6 +286,21 @@ SqlResult<bool> ProgramTriggers::fire_before_insert(Change& change) {
                                        "a BEFORE INSERT trigger cannot change its partition"}));
 }
 
+/// As in PostgreSQL, the bounds are checked behind the triggers and before the keys: DO NOTHING must not skip a row of another partition.
+SqlResult<bool> ProgramTriggers::fits_named_partition(const Change& change) {
+  const TriggerSet& set = *change.triggers;
+  const auto begun = std::ranges::find_if(
+      statement_.begun, [&](const Change& one) { return one.event == Event::insert && one.triggers->relation == set.relation; });
+  if (begun == statement_.begun.end() || !set.ancestors.contains(begun->partition)) return true;
+  const auto for_rows = std::ranges::find_if(set.all, [](const TriggerSet::One& one) { return one.traits.each_row; });
+  const auto innermost = routines_->partition_of(for_rows->trigger, change.new_row);
+  if (!innermost) return std::unexpected(innermost.error());
+  const auto found = set.ancestors.find(*innermost);
+  if (found == set.ancestors.end() || found->second.contains(begun->partition)) return true;  // a row without any fails later
+  const std::string& name = set.ancestors.at(begun->partition).at(begun->partition);
+  return refuse(SqlState::check_violation, "new row for relation \"" + name + "\" violates partition constraint");
+}
+
 bool ProgramTriggers::runs_phase(TruncatePhase phase) const {
   return !truncation_ || truncation_->phase == TruncatePhase::all || truncation_->phase == phase;
 }
@@ -312,7 +332,10 @@ SqlResult<bool> ProgramTriggers::changes_partition(Change& change) {
 
 SqlResult<bool> ProgramTriggers::before_row(Change& change) {
   if (change.triggers == nullptr || truncation_) return true;
-  if (change.event == Event::insert && change.triggers->is_partitioned) return fire_before_insert(change);
+  if (change.event == Event::insert && change.triggers->is_partitioned) {
+    const auto goes_on = fire_before_insert(change);
+    return goes_on != true ? goes_on : fits_named_partition(change);
+  }
   if (auto goes_on = fire_before(change); goes_on != true) return goes_on;
   if (auto moves = changes_partition(change); moves != true) return moves ? true : moves;
   Change erased{.triggers = change.triggers, .event = Event::erase, .old_row = change.old_row};

@@ -43,6 +43,8 @@ struct TriggerSet {
   std::vector<One> all = {};     // the programs
   std::vector<One> bodies = {};  // the newest first, as SQLite runs them; rules by name
   bool is_partitioned = false;
+  /// With BEFORE INSERT triggers for rows: for the id of each partition, the ids and names of itself and of those above it.
+  std::map<uint64_t, std::map<uint64_t, std::string>> ancestors = {};
 
   /// Some have to run between the rows of such a change (RT2).
   bool needs_each_row(Event event) const;
@@ -147,6 +149,7 @@ class ProgramTriggers {
   SqlResult<bool> fire(const TriggerSet::One& one, Change& change, const Transitions* transitions = nullptr);
   SqlResult<bool> fire_before(Change& change);
   SqlResult<bool> fire_before_insert(Change& change);
+  SqlResult<bool> fits_named_partition(const Change& change);
   SqlResult<bool> changes_partition(Change& change);
   SqlResult<void> test_conditions(Change& change);
   SqlResult<void> queue_tested(Change change);
