@@ -252,16 +252,12 @@ bool is_built_in_better(Binder& binder, std::string_view name, const Callee& cal
   return fit < -1 || std::ranges::any_of(signatures_of(name), is_better);
 }
 
-/// Of two functions in different schemas that take a call's arguments as the same types, the first on the path is meant.
-bool precedes(const Callee& first, const Callee& later, size_t count) {
-  const auto type_at = [](const Callee& one, size_t place) {
-    std::string_view type = one.arguments[std::min(place, one.arguments.size() - 1)].type;
-    if (one.variadic && place + 1 >= one.arguments.size() && type.ends_with("[]")) type.remove_suffix(2);
-    return type;
-  };
-  bool is_alike = first.name != later.name;
-  for (size_t i = 0; i < count; ++i) is_alike = is_alike && type_at(first, i) == type_at(later, i);
-  return is_alike;
+/// Whether a function outranks the best one of an earlier schema on the path. Being variadic is no disadvantage between schemas.
+/// A stored text, such as the DEFAULT of an argument, has the functions of public without their schema, and goes on meaning them.
+bool outranks_earlier(const Binder& binder, const Callee& earlier, int its_fit, int fit) {
+  const bool is_stored = binder.context.is_stored() || dynamic_cast<const GivenValues*>(binder.variables) != nullptr;
+  const bool is_bound = is_stored && its_fit >= -1 && place_of(binder.context.schema, earlier.stored_name()).schema == "public";
+  return !is_bound && fit > its_fit + 1;
 }
 
 /// nullopt: no function of a user's has this name, or one of PostgreSQL's fits better.
@@ -288,7 +284,7 @@ std::optional<Choice> choose(Binder& binder, const Node& node, Scope& scope, boo
     Polymorphs own;
     const auto fit = fit_of(binder, callee, node, given, own);
     if (!fit || (best != nullptr && *fit < best_fit)) continue;
-    if (best != nullptr && *fit == best_fit && precedes(*best, callee, given.size())) continue;
+    if (best != nullptr && best->name != callee.name && !outranks_earlier(binder, *best, best_fit, *fit)) continue;
     ties = best != nullptr && *fit == best_fit;
     best = &callee, best_fit = *fit, polymorphs = std::move(own);
   }
