@@ -29,7 +29,6 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/alter_table.hpp"
-#include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/partition_tree.hpp"
 
 namespace ddb::pg::define {
@@ -149,15 +148,13 @@ TableChanges::TableChanges(const sql::Schema& schema, const std::string& name, b
       command_{.table = name, .if_exists = if_exists, .actions = {}},
       alter_{"ALTER TABLE " + sql::quote_name(name) + " "} {
   if (table.sql.empty()) return;
-  const sql::Table& stored = schema.tables.contains(table.id) ? schema.tables.at(table.id) : table;
-  for (sql::NamedConstraint& one : sql::named_constraints(stored, sql::foreign_keys(schema, stored)))
-    constraint_names_.insert(std::move(one.name));
+  for (sql::NamedConstraint& check : sql::named_constraints(table, {})) checks_.insert(std::move(check.name));
 }
 
 /// As PostgreSQL calls it: t_a_check, then t_a_check1.
 std::string TableChanges::check_name(const Node& expression) {
   return free_name(usual_check_name(table.name, expression),
-                   [&](const std::string& name) { return !constraint_names_.insert(name).second; });
+                   [&](const std::string& name) { return !checks_.insert(name).second; });
 }
 
 AlterCommand::Action& TableChanges::pass(const std::string& change) {
@@ -232,11 +229,6 @@ void TableChanges::add(const Element& element, bool if_not_exists) {
   if (had_none) pass("DROP COLUMN " + sql::quote_name(no_columns));
   for (std::string& added : parts.constraints) {
     if ((*element.node)["skip_validation"]) added = sql::with_validity(added, false);
-    if (sql::begins_with_word(added, "FOREIGN")) {
-      const std::string usual = fmt::format("{}_{}_fkey", table.name, fmt::join(names_of((*element.node)["fk_attrs"]), "_"));
-      const std::string name = free_name(usual, [&](const std::string& one) { return !constraint_names_.insert(one).second; });
-      if (name != usual) added.insert(0, "CONSTRAINT " + plain_name(name) + " ");
-    }
     pass((sql::begins_with_word(added, "CHECK") ? "ADD CONSTRAINT " + plain_name(check_name((*element.node)["raw_expr"])) + " "
                                                 : "ADD ") +
          added);
@@ -301,7 +293,7 @@ void TableChanges::change(const Text& text, const Node& node, Part part) {
   } else if (kind == "AT_DropConstraint") {
     action.sql = alter_ + "DROP CONSTRAINT " + sql::quote_name(action.constraint = name);
     std::erase_if(table.indexes, [&](const sql::Index& one) { return sql::same_name(sql::name_within(table, one.name), name); });
-    constraint_names_.erase(name), constraint_names_.erase(beside(text.schema(), table.name, name));
+    checks_.erase(name), checks_.erase(beside(text.schema(), table.name, name));
   } else if (std::ranges::count(idle_changes, kind) == 0) {
     unsupported("ALTER TABLE ... " + text.text(part), part.begin);
   }

@@ -58,8 +58,8 @@ class TableChanges {
   void run(std::vector<std::string> statements);
 
   const sql::Schema& schema_;
-  std::vector<std::string> indexes_;        // that it has named
-  std::set<std::string> constraint_names_;  // their names
+  std::vector<std::string> indexes_;  // that it has named
+  std::set<std::string> checks_;      // their names
   /// All USINGs of a statement read the old row, so its changes of types are made together, where the first of them stands.
   struct Retyping {
     size_t place = 0;                               // among the actions

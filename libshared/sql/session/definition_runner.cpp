@@ -157,6 +157,11 @@ Executed DefinitionRunner::define(const ParsedStatement& s, std::span<const Para
   if (*rebuild) return commands_.atomically([&] { return copier_.rebuild(s); });
   auto altered = parse_deferred_unique(s);
   if (!altered) altered = parse_alter_table(s.text);
+  const bool adds_unnamed_key =
+      altered && altered->change == AlterTable::Change::add_foreign_key && !s.is(s.head.name.last + 1, "CONSTRAINT");
+  if (const Table* const child = adds_unnamed_key ? target_of("ALTER TABLE", s, *schema) : nullptr)
+    if (const std::string name = block_.postponed().free_key_name(altered->name, *child, *schema); name != altered->name)
+      return define(parse_statement(with_constraint_name(std::string{ddl}, name)));
   if (altered) return answer_of(s, alter(s, *altered));
   if (is_validation(s)) return commands_.atomically([&] { return validate(s); });
   if (const auto key =

@@ -46,15 +46,6 @@ bool is_called(const Table& table, const std::string& stored, std::string_view n
   return same_name(stored, name) || same_name(name_within(table, stored), name);
 }
 
-/// An ALTER TABLE ... ADD with this name for its constraint.
-std::string with_constraint_name(const std::string& ddl, std::string_view name) {
-  const ParsedStatement s = parse_statement(ddl);
-  const size_t add = s.head.name.last, last = s.is(add + 1, "CONSTRAINT") ? add + 2 : add;
-  Edits edits{ddl};
-  edits.replace(s.tokens[add].end(), s.tokens[last].end(), " CONSTRAINT " + quote_name(name));
-  return edits.apply();
-}
-
 /// Gives a list of columns their present names. False: one has been dropped.
 bool rename_listed_columns(const ParsedStatement& s, TokenSpan list, const Table& was, const Table& is, Edits& edits) {
   for (const TokenSpan term : split_row(s, list)) {
@@ -100,6 +91,14 @@ std::string with_order_of_type(const std::string& ddl, const AlterTable& retypin
 
 }  // namespace
 
+std::string with_constraint_name(const std::string& ddl, std::string_view name) {
+  const ParsedStatement s = parse_statement(ddl);
+  const size_t add = s.head.name.last, last = s.is(add + 1, "CONSTRAINT") ? add + 2 : add;
+  Edits edits{ddl};
+  edits.replace(s.tokens[add].end(), s.tokens[last].end(), " CONSTRAINT " + quote_name(name));
+  return edits.apply();
+}
+
 /// A table that the block has dropped and created again moves in the place of the former, as it would stay in its group (GR7).
 Result<std::string> PostponedWork::statement_for(const Schema& now) const {
   if (!schema) return now.find_table(table) != nullptr ? ddl : "";
@@ -116,23 +115,28 @@ Result<std::string> PostponedWork::statement_for(const Schema& now) const {
   return request->members.empty() ? "" : request->text();
 }
 
+std::string PostponedList::free_key_name(const std::string& wanted, const Table& table, const Schema& schema) const {
+  // A definition that waits may drop the stored ones.
+  const auto stored =
+      redefines(table.name) ? std::vector<NamedConstraint>{} : named_constraints(table, foreign_keys(schema, table));
+  const auto is_taken = [&](const std::string& name) {
+    return !statement_of_key(table, name).empty() ||
+           std::ranges::any_of(stored, [&](const NamedConstraint& one) { return same_name(one.name, name); });
+  };
+  std::string name = wanted;
+  for (int number = 1; is_taken(name); ++number) name = wanted + std::to_string(number);
+  return name;
+}
+
 Result<void> PostponedList::add_statement(const ParsedStatement& s, const Table& table, const Schema& schema) {
   std::string ddl{s.cut({0, s.tokens.size()})};
   if (s.head.kind == StatementKind::alter)  // a temporary table may take the name
     ddl = "ALTER TABLE main." + quote_name(table.name) + " " + std::string{s.cut({s.head.name.last, s.tokens.size()})};
   // The usual name of a foreign key is that of today's table and columns.
   if (const auto wanted = parse_alter_table(ddl); wanted && wanted->change == AlterTable::Change::add_foreign_key) {
-    // A definition that waits may drop the stored ones.
-    const auto stored =
-        redefines(table.name) ? std::vector<NamedConstraint>{} : named_constraints(table, foreign_keys(schema, table));
-    const auto is_taken = [&](const std::string& name) {
-      return !statement_of_key(table, name).empty() ||
-             std::ranges::any_of(stored, [&](const NamedConstraint& one) { return same_name(one.name, name); });
-    };
-    std::string name = wanted->name;
-    if (s.is(s.head.name.last + 1, "CONSTRAINT") && is_taken(name))
-      return fail(SqlState::duplicate_object, "such a constraint already exists: " + name);
-    for (int number = 1; is_taken(name); ++number) name = wanted->name + std::to_string(number);
+    const std::string name = free_key_name(wanted->name, table, schema);
+    if (s.is(s.head.name.last + 1, "CONSTRAINT") && name != wanted->name)
+      return fail(SqlState::duplicate_object, "such a constraint already exists: " + wanted->name);
     ddl = with_constraint_name(ddl, name);
   }
   add({.ddl = std::move(ddl), .table = table.name});

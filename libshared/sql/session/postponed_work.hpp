@@ -25,11 +25,16 @@ struct PostponedWork {
   Result<std::string> statement_for(const Schema& now) const;
 };
 
+/// Returns an ALTER TABLE ... ADD with this name for its constraint.
+std::string with_constraint_name(const std::string& ddl, std::string_view name);
+
 class PostponedList {
  public:
   /// In the order in which it is to be done.
   const std::vector<PostponedWork>& all() const { return all_; }
   void add(PostponedWork work) { all_.push_back(std::move(work)); }
+  /// Returns this name for a new foreign key of the table, with a number behind it if a stored or a postponed constraint has it.
+  std::string free_key_name(const std::string& wanted, const Table& table, const Schema& schema) const;
   /// Adds an ALTER TABLE of this table, or the CREATE INDEX of one of its constraints. A foreign key without a name gets a free one.
   /// Errors: its name is taken.
   Result<void> add_statement(const ParsedStatement& s, const Table& table, const Schema& schema);
