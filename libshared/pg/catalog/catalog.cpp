@@ -210,12 +210,9 @@ std::vector<SequenceView> sequences_in(const sql::Schema& schema) {
       const std::string name = sql::drawn_by(table.columns[i]);
       const auto found = name.empty() ? std::nullopt : sql::find_sequence(schema, name);
       const auto at = found ? std::ranges::find(out, oid_of(found->table->id), &SequenceView::oid) : out.end();
-      if (at == out.end() || (at->table != nullptr && found->of_key())) continue;
-      // No owner is stored. It lies in the sequence's schema, and has most likely given it its name.
-      const bool may_own = found->table->identity.schema == table.identity.schema;
-      const bool is_namesake = found->table->identity.name == table.identity.name + "_" + table.columns[i].name + "_seq";
-      if (at->sequence.owned ? may_own && (at->table == nullptr || is_namesake) : at->table == nullptr)
-        at->table = &table, at->position = i + 1;
+      if (at == out.end() || at->table != nullptr) continue;
+      // No owner is stored, but it lies in the sequence's schema.
+      if (!at->sequence.owned || found->table->identity.schema == table.identity.schema) at->table = &table, at->position = i + 1;
     }
   }
   for (SequenceView& one : out) {
