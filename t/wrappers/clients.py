@@ -188,6 +188,7 @@ class SqliteClient:
     """A file of SQLite's. Python's own module could use only the system's library."""
 
     ROW, DONE, TRANSIENT = 100, 101, ctypes.c_void_p(-1)
+    FP_DIGITS = 1023
     is_aborted = False
 
     def __init__(self, library, path):
@@ -198,6 +199,7 @@ class SqliteClient:
         self.library.sqlite3_column_blob.restype = ctypes.c_void_p
         self.database = ctypes.c_void_p()
         self.library.sqlite3_open(path.encode(), ctypes.byref(self.database))
+        self.library.sqlite3_db_config(self.database, self.FP_DIGITS, 15, None)  # as ddb does; older libraries have no choice
         self.send("PRAGMA synchronous = off")
 
     def close(self):
