@@ -83,5 +83,11 @@ else
 	test_skip 'Rails' 'no ActiveRecord: install ruby-activerecord and ruby-pg'
 fi
 
+test_expect_success 'a second foreign key without a name does not wait for its own lock' '
+	sql -c "SET statement_timeout = 60000" -c "CREATE TABLE one_parent (id int PRIMARY KEY)" \
+		-c "CREATE TABLE other_parent (id int PRIMARY KEY)" -c "CREATE TABLE of_two (x int REFERENCES one_parent)" \
+		-c "ALTER TABLE of_two ADD FOREIGN KEY (x) REFERENCES other_parent" -c "ALTER TABLE of_two DROP CONSTRAINT of_two_x_fkey1"
+'
+
 test_expect_success 'the gateway goes' 'test_stop gateway'
 test_done

@@ -20,6 +20,7 @@ from servers import Cluster, Ports, Server
 from wrappers import WRAPPERS, OnEachTable, Setting
 
 VERDICTS = ["equal", "fault", "listed", "refused", "open", "unwrapped", "changed", "differs-alone"]
+TIMED_OUT = "57014"
 READ_RELATIONS_MAX = 12
 REFUSED_SHARE_MAX = 0.1
 EQUAL_MIN = 10
@@ -31,7 +32,7 @@ def listed_differences():
 
 
 def verdict(text, plain, wrapped, changes_rows):
-    if wrapped.ours.state in (LOST, "XX000") and wrapped.peers.state != wrapped.ours.state:
+    if wrapped.ours.state in (LOST, "XX000", TIMED_OUT) and wrapped.peers.state != wrapped.ours.state:
         return "fault"
     if plain.ours.state == REFUSED or not agree(text, plain.ours, plain.peers):
         return "differs-alone"

@@ -159,9 +159,11 @@ Executed DefinitionRunner::define(const ParsedStatement& s, std::span<const Para
   if (!altered) altered = parse_alter_table(s.text);
   const bool adds_unnamed_key =
       altered && altered->change == AlterTable::Change::add_foreign_key && !s.is(s.head.name.last + 1, "CONSTRAINT");
-  if (const Table* const child = adds_unnamed_key ? target_of("ALTER TABLE", s, *schema) : nullptr)
-    if (const std::string name = block_.postponed().free_key_name(altered->name, *child, *schema); name != altered->name)
-      return define(parse_statement(with_constraint_name(std::string{ddl}, name)));
+  if (const Table* const child = adds_unnamed_key ? target_of("ALTER TABLE", s, *schema) : nullptr) {
+    const std::string name = block_.postponed().free_key_name(altered->name, *child, *schema);
+    const std::string named = name != altered->name ? with_constraint_name(std::string{ddl}, name) : "";
+    if (const auto key = parse_alter_table(named)) return answer_of(s, alter(parse_statement(named), *key));
+  }
   if (altered) return answer_of(s, alter(s, *altered));
   if (is_validation(s)) return commands_.atomically([&] { return validate(s); });
   if (const auto key =
