@@ -12,9 +12,10 @@
 
 namespace ddb::gateway {
 
-/// The protocol of a client, which also decides how its SQL is read.
-enum class Protocol : uint8_t { postgresql, rpc, http };
+/// The protocol of a client, which also decides how its SQL is read. A program runs its SQL itself, without a server.
+enum class Protocol : uint8_t { postgresql, rpc, http, program };
 constexpr std::string_view name_of(Protocol protocol) {
+  if (protocol == Protocol::program) return "program";
   return protocol == Protocol::postgresql ? "postgresql" : protocol == Protocol::rpc ? "rpc" : "http";
 }
 
@@ -40,12 +41,15 @@ struct Activity {
   Protocol protocol = Protocol::postgresql;
   std::string gateway{};  // its address
   int64_t seen_at = 0;    // when all this was true
+  std::string machine{};  // these two only of a program
+  uint32_t pid = 0;
 
   static constexpr auto fields() {
     return FieldList<&Activity::process, &Activity::role, &Activity::user, &Activity::database, &Activity::application,
                      &Activity::address, &Activity::state, &Activity::statement, &Activity::connected_at,
                      &Activity::transaction_at, &Activity::statement_at, &Activity::awaits, &Activity::advisory_lock,
-                     &Activity::blocked_by, &Activity::protocol, &Activity::gateway, &Activity::seen_at>{};
+                     &Activity::blocked_by, &Activity::protocol, &Activity::gateway, &Activity::seen_at, &Activity::machine,
+                     &Activity::pid>{};
   }
 };
 

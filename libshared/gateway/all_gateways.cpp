@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "codec/archive.hpp"
+#include "gateway/program_sessions.hpp"
 #include "proto/gateways.hpp"
 #include "proto/meta_keys.hpp"
 #include "sql/parse/lexer.hpp"
@@ -13,21 +14,9 @@
 
 namespace ddb::gateway {
 
-struct AllGateways::Question {
-  enum class Kind : uint8_t { sessions, statements, reset, cancel, end };
-  Kind kind = Kind::sessions;
-  std::string from{};    // the gateway that asks, which needs no answer from itself; empty: another program
-  uint32_t process = 0;  // that is to get a signal
-  int64_t connected_at = 0;
-
-  static constexpr auto fields() {
-    return FieldList<&Question::kind, &Question::from, &Question::process, &Question::connected_at>{};
-  }
-};
-
 namespace {
 
-constexpr std::string_view question_key = "activity/asked";
+constexpr std::string_view question_key = ActivityQuestion::key;
 constexpr std::string_view sessions_prefix = "activity/of/";
 constexpr std::string_view totals_prefix = "activity/statements/";
 constexpr Duration answer_wait_max = std::chrono::seconds{1};
@@ -217,6 +206,9 @@ Answers<Activity> AllGateways::sessions() {
   auto answers = decoded<Activity>(gather(Topic::sessions));
   const auto own = here_ ? here_->sessions.list() : std::vector<Activity>{};
   answers.rows.insert(answers.rows.begin(), own.begin(), own.end());
+  auto programs = answers.asked ? read_program_sessions(room_.meta) : std::unexpected(answers.asked.error());
+  if (programs) std::ranges::move(*programs, std::back_inserter(answers.rows));
+  else answers.asked = std::unexpected(programs.error());
   return answers;
 }
 

@@ -19,6 +19,7 @@
 #include "client/scheduler.hpp"
 #include "env/meta.hpp"
 #include "gateway/activity_port.hpp"
+#include "gateway/activity_question.hpp"
 #include "gateway/sessions.hpp"
 #include "gateway/statements.hpp"
 #include "gateway/traffic.hpp"
@@ -71,7 +72,8 @@ class AllGateways {
 
   // In a fiber:
 
-  /// This gateway's first. Statements of the others are shortened, and end before a password.
+  /// This gateway's first, and those of programs last (program_sessions.hpp). Statements of the others are shortened, and end before
+  /// a password.
   Answers<Activity> sessions();
   /// Added up, most total time first. Each other gateway tells those with most time, up to totals_bytes_max.
   Answers<StatementTotals> statements();
@@ -85,7 +87,7 @@ class AllGateways {
   Result<void> signal(const Activity& session, bool ends);
 
  private:
-  struct Question;
+  using Question = ActivityQuestion;
 
   Answers<Bytes> gather(Topic topic);
   void ask_through_oracle(const Question& question, std::string_view prefix, std::vector<std::string> names,

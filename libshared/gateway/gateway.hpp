@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "client/cluster.hpp"
@@ -11,6 +12,7 @@
 #include "gateway/database_lock.hpp"
 #include "gateway/open_database.hpp"
 #include "gateway/other_databases.hpp"
+#include "gateway/program_sessions.hpp"
 #include "gateway/size_limits.hpp"
 #include "gateway/timed_fibers.hpp"
 #include "sql/catalog/catalog.hpp"
@@ -36,6 +38,10 @@ class Gateway {
   void use_fragments();
   /// Before open(): it draws rowids and numbers of sequences together with the server's other threads.
   void share_row_ids(sql::RowIds::Shared& shared) { shared_row_ids_ = &shared; }
+  /// Before the first session, in a program that serves no clients: its sessions are listed among those of all gateways, and audited.
+  void list_sessions(SessionControl control = ending_the_process()) { programs_.emplace(oracle(), std::move(control)); }
+  /// Only after list_sessions().
+  ProgramSessions& listed_sessions() { return *programs_; }
   /// Counts the queries of all its databases.
   const sql::BatchCounts& batch_counts() const { return batch_counts_; }
 
@@ -112,6 +118,7 @@ class Gateway {
   std::unique_ptr<OpenDatabase> main_;
   std::unique_ptr<OpenDatabase> roles_;  // the main database, if main_ is not, from when a session first needs a role
   OtherDatabases others_;
+  std::optional<ProgramSessions> programs_;
   sql::SingleFlight opening_roles_;
   net::Timer looker_;
   bool is_embedded_ = false;  // in a program that has called open_other()

@@ -6,6 +6,7 @@
 
 #include "client/row_locks.hpp"
 #include "codec/archive.hpp"
+#include "proto/meta_keys.hpp"
 #include "proto/meta_list.hpp"
 #include "sql/catalog/deadlock_detector.hpp"
 #include "sql/catalog/open_writers.hpp"
@@ -135,6 +136,8 @@ Result<void> OpenDatabase::change_file_settings(const std::function<void(FileSet
 Bytes OpenDatabase::outside(BytesView key) const {
   return version_key_.substr(0, version_key_.size() - BytesView{sql::SchemaStore::version_key}.size()) + Bytes{key};
 }
+
+Bytes OpenDatabase::leased_key() const { return outside(proto::gateway_prefix + catalog_->gateway_name()); }
 
 void OpenDatabase::look_now() {
   if (!catalog_) return;

@@ -42,6 +42,10 @@ class OpenDatabase {
   env::Kv& kv() { return *kv_; }
   env::Meta& meta() { return *meta_; }
   const std::string& name() const { return name_; }
+  /// For people: the main database has its usual name.
+  std::string shown_name() const { return name_.empty() ? "ddb" : name_; }
+  /// A key in the cluster's metadata that is under its lease. Only between open() and close().
+  Bytes leased_key() const;
   /// The rule as it is now. The main database is never adopted.
   Writers writers() const { return writers_.value_or(Writers::concurrent); }
   /// ddb-sqlite has made it from a file, and has stored a rule for its writers.

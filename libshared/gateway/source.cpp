@@ -12,7 +12,10 @@ constexpr size_t fiber_stack_bytes = 1 << 20;
 
 class OwnGateway final : public Source {
  public:
-  OwnGateway(net::Loop& loop, const client::ClusterOptions& options) : gateway_{loop, options} { gateway_.use_fragments(); }
+  OwnGateway(net::Loop& loop, const client::ClusterOptions& options) : gateway_{loop, options} {
+    gateway_.use_fragments();
+    gateway_.list_sessions();
+  }
 
   client::Fibers& fibers() override { return gateway_.fibers(); }
   Result<void> open(const std::string& database) override { return gateway_.open({}, database); }

@@ -8,8 +8,29 @@
 #include "sql/session/fragment_query.hpp"
 #include "sql/session/pragma_tables.hpp"
 #include "sql/session/row_search.hpp"
+#include "sql/statement_watcher.hpp"
 
 namespace ddb::sql {
+
+namespace {
+
+class WatchedStatement {
+ public:
+  /// `watcher` may be nullptr.
+  WatchedStatement(StatementWatcher* watcher, std::string_view sql) : watcher_{watcher} {
+    if (watcher_ != nullptr) watcher_->begin_statement(sql);
+  }
+  ~WatchedStatement() {
+    if (watcher_ != nullptr) watcher_->end_statement();
+  }
+  WatchedStatement(const WatchedStatement&) = delete;
+  WatchedStatement& operator=(const WatchedStatement&) = delete;
+
+ private:
+  StatementWatcher* const watcher_;
+};
+
+}  // namespace
 
 struct Session::Impl {
   Impl(env::Kv& key_space, Catalog& shared_catalog, const SessionOptions& options)
@@ -20,12 +41,14 @@ struct Session::Impl {
   TransactionBlock& block() { return dispatcher.block(); }
   Temporary& temporary() { return executor.workspace().temporary(); }
   void charge_memory() { executor.workspace().charge_memory(!txn() && !executor.stack().is_running()); }
+  WatchedStatement watch(std::string_view sql) { return {executor.stack().is_running() ? nullptr : watcher.get(), sql}; }
 
   env::Kv& kv;
   Catalog& catalog;
   std::unique_ptr<Routines> own_routines;  // if the options name none
   Executor executor;
   Dispatcher dispatcher;
+  std::unique_ptr<StatementWatcher> watcher;
 };
 
 Session::Session(std::unique_ptr<Impl> impl) : impl_{std::move(impl)} {}
@@ -49,6 +72,7 @@ Result<std::unique_ptr<Session>> Session::open(env::Kv& kv, Catalog& catalog, co
 
 SqlResult<StatementResult> Session::execute(std::string_view sql, std::span<const Parameter> parameters, RowSink& sink,
                                             StatementOptions options) {
+  const auto watched = impl_->watch(sql);
   Delivery delivery{sink};
   auto result = impl_->dispatcher.execute({sql, parameters, nullptr, options}, delivery);
   impl_->charge_memory();
@@ -66,6 +90,7 @@ SqlResult<StatementResult> Session::execute(std::string_view sql) {
 
 SqlResult<void> Session::start_query(std::string_view sql, std::span<const Parameter> parameters,
                                      const std::shared_ptr<PausingRows>& rows, StatementOptions options) {
+  const auto watched = impl_->watch(sql);
   impl_->charge_memory();
   return impl_->dispatcher.start_query({sql, parameters, nullptr, options}, rows);
 }
@@ -77,7 +102,10 @@ Result<FragmentSummary> Session::run_fragment(const QueryFragment& fragment, Tim
 
 Prefetcher* Session::prefetcher() { return impl_ ? &impl_->executor.prefetcher() : nullptr; }
 
-void Session::go_on() { (void)impl_->dispatcher.resume_query(false); }
+void Session::go_on() {
+  const auto watched = impl_->watch({});
+  (void)impl_->dispatcher.resume_query(false);
+}
 
 SqlResult<Session::Description> Session::describe(std::string_view sql) { return describe_through(sql, nullptr); }
 
@@ -276,6 +304,8 @@ void Session::lock_timeout(std::optional<Duration> most) { impl_->settings().loc
 bool Session::has_locks() const { return impl_->txn() && impl_->txn()->has_locks(); }
 bool Session::waits_for_lock() const { return impl_->settings().lock_limits.waiting; }
 void Session::identify(uint64_t session) { impl_->settings().lock_limits.session = session; }
+uint64_t Session::identity() const { return impl_->settings().lock_limits.session; }
+void Session::watch_statements(std::unique_ptr<StatementWatcher> watcher) { impl_->watcher = std::move(watcher); }
 void Session::take_turns(std::unique_ptr<WriteTurn> turn) { impl_->dispatcher.turns().use(std::move(turn)); }
 
 Result<OpenWriters::Blockers> Session::open_writers(const std::set<uint64_t>& tables) {

@@ -25,6 +25,7 @@ class PausingRows;
 class Prefetcher;
 class Rights;
 class RowSearch;
+class StatementWatcher;
 class WriteTurn;
 struct DefaultsEdit;
 struct FragmentSummary;
@@ -149,6 +150,9 @@ class Session {
   Result<Timestamp> snapshot();
   /// Who others are told that has locked rows, from the next transaction on: as env::TxnOptions's session.
   void identify(uint64_t session);
+  uint64_t identity() const;
+  /// Tells `watcher` when each statement of the client begins and ends. It is destroyed before the rest of the session.
+  void watch_statements(std::unique_ptr<StatementWatcher> watcher);
   /// From now on its changes wait for this turn, whenever that is required. Between transactions.
   void take_turns(std::unique_ptr<WriteTurn> turn);
   /// LOCK TABLE has been said: all that the open transaction reads from now on must still hold at its commit.

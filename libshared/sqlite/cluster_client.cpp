@@ -74,6 +74,8 @@ Result<void> use_keys() {
 
 ClusterClient::ClusterClient(std::string oracles, const client::ClusterOptions& options)
     : oracles_{std::move(oracles)}, loop_lock_{loop_}, gateway_{loop_, options}, forks_{forks} {
+  // Each connection brings its own control. The other sessions only read, and so block nobody.
+  gateway_.list_sessions({.end = [](const std::function<void()>& done) { done(); }});
   const NoSignals quiet;
   keeper_ = std::thread{[this] { loop_lock_.look_after(); }};
   pthread_setname_np(keeper_.native_handle(), "ddb-sqlite");

@@ -45,11 +45,13 @@ class ClusterClient {
   /// Needs the loop lock. Takes the database's write lock (write_lock.hpp) until the result is destroyed. Errors: busy if it is not
   /// free within `wait`.
   Result<std::unique_ptr<gateway::DatabaseLock>> lock_database(const std::string& database, Duration wait,
-                                                               const std::atomic<bool>& interrupted) {
-    return gateway_.lock_database(database, {wait, interrupted});
+                                                               const std::atomic<bool>& interrupted, uint64_t session) {
+    return gateway_.lock_database(database, {wait, interrupted, session});
   }
-  /// Needs the loop lock, and yields it to other threads meanwhile.
-  void sleep(Duration time) { gateway_.sleep(time); }
+  /// Needs the loop lock.
+  gateway::ProgramSessions& listed_sessions() { return gateway_.listed_sessions(); }
+  /// Needs the loop lock, and yields it to other threads meanwhile. False: the program is ending.
+  bool sleep(Duration time) { return gateway_.sleep(time); }
   Result<Timestamp> now() { return gateway_.kv().now(); }
 
   /// Whether this is a forked child. The client then belongs to the parent, which still uses it.

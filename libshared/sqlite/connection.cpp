@@ -290,6 +290,9 @@ Trouble Connection::enter(const Stub& stub) {
     data_version_.note_own_commit(at);
   };
   write_lock_ = std::make_unique<WriteLock>(*home_, seat_, interrupts.asked());
+  home_->listed_sessions().control(*seat_.session, {.end = std::bind_front(&Connection::ask_to_end, this), .cancel = [this] {
+                                                      if (busy_) interrupt();
+                                                    }});
   seat_.kv->before_commit = [this] {
     if (write_lock_->is_held()) write_lock_->rowids().end();
   };
@@ -323,6 +326,7 @@ Connection::~Connection() {
     return;
   }
   const LoopGuard loop_lock{home_->loop_lock()};
+  await_rollback();
   seat_.session.reset();
   write_lock_.reset();
   seat_.database.reset();
@@ -331,11 +335,14 @@ Connection::~Connection() {
 bool Connection::leave() {
   if (!home_ || home_->is_inherited()) return true;
   const LoopGuard loop_lock{home_->loop_lock()};
+  await_rollback();
   if (busy_) return false;
+  busy_ = true;  // so that nothing else rolls the session back meanwhile
   open_queries.end_all();
   seat_.session.reset();
   write_lock_.reset();
   seat_.database.reset();
+  busy_ = false;
   return true;
 }
 

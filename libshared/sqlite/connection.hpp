@@ -312,6 +312,13 @@ class Connection {
   Result<int64_t> look_at_data();
   Ran run_within(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
   void ask_progress();
+  // connection_end.cpp, with the loop lock:
+  void ask_to_end(const std::function<void()>& done);
+  void roll_back_for_end();
+  void await_rollback();
+  /// Before each use of the session.
+  void obey_end();
+  static sql::SqlError ended_error();
   bool is_interrupted() const;
 
   const std::string path_;
@@ -331,6 +338,12 @@ class Connection {
   ///                       broken -other answers-> lost          broken, lost -ROLLBACK-> whole
   enum class Health : uint8_t { whole, broken, lost };
   Health health_ = Health::whole;
+  /// An administrator ends the session: none -> asked -> rolling_back -> rolled_back -the program's next call-> none.
+  enum class End : uint8_t { none, asked, rolling_back, rolled_back };
+  End end_ = End::none;
+  std::function<void()> on_ended_;
+  bool is_ended_ = false;                  // that is why the transaction is lost
+  int inner_calls_ = 0;                    // of with_inner(), under way
   std::unique_ptr<WriteLock> write_lock_;  // as long as there is a session
   bool keeps_lock_ = false;                // the transaction never lends it
   /// The committed schema before the transaction's first definition; nullptr: it has none.
@@ -404,6 +417,7 @@ auto Connection::use(Body body, As as) -> decltype(body()) {
   const LoopGuard loop_lock{home_->loop_lock()};
   if (!seat_.session) return no("the program is ending", "");
   if (busy_) return no("this connection is running a statement", "use another connection in the callback");
+  obey_end();
   busy_ = true;
   open_queries.free_session();
   auto done = body();
@@ -419,7 +433,10 @@ Result<void> Connection::with_inner(Body body) {
     return fail(Code::refused, "this connection is of the process before its fork()", "open the database again in the child");
   const LoopGuard loop_lock{home_->loop_lock()};
   if (!seat_.session) return fail(Code::refused, "the program is ending");
+  obey_end();
+  ++inner_calls_;
   body(inner_);
+  --inner_calls_;
   return {};
 }
 

@@ -322,7 +322,8 @@ Connection::Ran Connection::attempt(const Request& request, Answer& answer, cons
 /// Repeats a broken transaction up to where the program believes it to be.
 sql::SqlResult<void> Connection::resume() {
   if (health_ == Health::whole) return {};
-  if (health_ == Health::lost) return std::unexpected(has_changed());
+  if (is_ended_) health_ = Health::lost;  // a query that it has cut short makes it look broken
+  if (health_ == Health::lost) return std::unexpected(is_ended_ ? ended_error() : has_changed());
   const int64_t before = seat_.session->total_changes();
   write_lock_->rowids().wait();
   auto repeated = replayer_.repeat(*seat_.session);
@@ -342,6 +343,7 @@ sql::SqlResult<void> Connection::resume() {
 Connection::Ran Connection::give_up(std::string_view sql) {
   const sql::Head head = sql::parse_statement(sql).head;
   health_ = Health::whole;
+  is_ended_ = false;
   replayer_.clear();
   return sql::StatementResult{.kind = head.kind, .tag = head.tag};
 }

@@ -67,7 +67,7 @@ void WriteLock::take_early(std::string_view query) {
 }
 
 Result<void> WriteLock::acquire(Duration wait) {
-  auto locked = home_.lock_database(shared_.name, wait, interrupted_);
+  auto locked = home_.lock_database(shared_.name, wait, interrupted_, seat_.session->identity());
   if (!locked) return std::unexpected(locked.error());
   lock_ = *std::move(locked);
   shared_.holder = this;

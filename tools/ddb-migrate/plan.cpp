@@ -203,6 +203,7 @@ Result<void> plan(cli::Context& context, server::Cluster& cluster, const std::st
   if (!migrations) return std::unexpected(migrations.error());
   Planning shared{{context, !pattern.empty()}, {cluster.loop(), cluster.options()}, *std::move(migrations), dialect, rows};
   gateway::Gateway gateway{cluster.loop(), cluster.options()};
+  gateway.list_sessions();
   const auto has_pending = [&](const Fleet::Records& records) {
     const auto pending = migrate::pending(shared.migrations, records);
     return !pending || !pending->migrations.empty();

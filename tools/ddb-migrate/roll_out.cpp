@@ -266,6 +266,7 @@ Result<void> roll_out(cli::Context& context, server::Cluster& cluster, const Rol
   const auto inputs = read_inputs(order);
   if (!inputs) return std::unexpected(inputs.error());
   gateway::Gateway gateway{cluster.loop(), cluster.options()};
+  gateway.list_sessions();
   client::ClusterClient tools{cluster.loop(), cluster.options()};
   Report report{context, many};
   const auto work = [&](Database& database) {

@@ -84,6 +84,7 @@ Result<void> finish_all(cli::Context& context, gateway::Gateway& own, const int&
 Result<void> with_own_gateway(cli::Context& context, server::Cluster& cluster,
                               const std::function<Result<void>(gateway::Gateway&, const int& signal)>& body) {
   gateway::Gateway own{cluster.loop(), cluster.options()};
+  own.list_sessions();
   int signal = 0;
   cluster.loop().on_signal({SIGTERM, SIGINT}, [&](int number) {
     if (std::exchange(signal, number) != 0) context.die_of(number);

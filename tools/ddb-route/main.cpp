@@ -232,7 +232,7 @@ int main(int argc, char** argv) {
   const auto about_sessions = [&](const char* name, const char* summary) -> cli::Command& {
     return tool.command(name, summary).with_oracle().option("-t,--timeout", where.timeout, "timeout of a request to the cluster");
   };
-  about_sessions("sessions", "print the sessions of all gateways: what they run, and whom they wait for")
+  about_sessions("sessions", "print the sessions of all gateways and programs: what they run, and whom they wait for")
       .with_output()
       .action([&](cli::Context& context) {
         return with_cluster(context, where, [&](server::Cluster& cluster) { return route::sessions(context, cluster); });

@@ -44,8 +44,9 @@ std::optional<double> seconds_since(int64_t moment, const Activity& one) {
 
 void print_session(cli::Output& out, const Activity& one, const std::string& awaited) {
   out.row(one.process, one.state, seconds_since(one.statement_at, one), seconds_since(one.transaction_at, one), awaited,
-          fmt::format("{}", fmt::join(one.blocked_by, ",")), one.user, one.database, one.application, one.address, one.gateway,
-          name_of(one.protocol), one.statement);
+          fmt::format("{}", fmt::join(one.blocked_by, ",")), one.user, one.database, one.application,
+          one.pid == 0 ? one.address : one.machine, one.gateway, name_of(one.protocol), one.statement,
+          one.pid == 0 ? std::nullopt : std::optional<uint64_t>{one.pid});
 }
 
 double weight_of(const StatementTotals& one, const std::string& by) {
@@ -77,7 +78,7 @@ Result<void> sessions(cli::Context& context, server::Cluster& cluster) {
     const auto list = status::list_sessions(all, own.meta(), [&](uint32_t most) { return own.row_locks(most, true); });
     if (!list) return Result<void>{std::unexpected(list.error())};
     context.out().columns({"id", "state", "seconds", "transaction_seconds", "waits_for", "blocked_by", "user", "database",
-                           "application", "client", "gateway", "protocol", "statement"});
+                           "application", "client", "gateway", "protocol", "statement", "pid"});
     for (const status::Session& one : list->sessions) print_session(context.out(), one.activity, one.waits_for);
     return list->row_locks ? all_answered(list->silent) : list->row_locks;
   });
@@ -116,6 +117,9 @@ Result<void> end_session(server::Cluster& cluster, const EndOptions& options) {
       if (!heard.asked) return heard.asked;
       if (std::ranges::none_of(heard.rows, goes_on)) return {};
     }
+    if (session->pid != 0)
+      return fail(Code::try_again, fmt::format("session {} was told, but goes on", options.session),
+                  fmt::format("on {}: kill {}", session->machine, session->pid));
     return fail(Code::try_again, fmt::format("session {} at {} was told, but goes on", options.session, session->gateway),
                 "it may wait for a node: see ddb-status");
   });

@@ -33,6 +33,7 @@ Result<void> at_cluster(cli::Context& context, const Stub& stub, const std::func
   options.timeout = timeout;
   options.warning = [&](const std::string& line) { context.note(line); };
   gateway::Gateway gateway{loop, options};
+  gateway.list_sessions();
   return gateway.run([&]() -> Result<void> {
     if (auto opened = gateway.open(); !opened) return opened;
     auto done = body(gateway);

@@ -56,6 +56,8 @@ void pg_stat_activity(Rows& out, const Schema&) {
             {one.database, one.process, one.user, one.application, "<insufficient privilege>", "client backend"});
     if (!may_see(out.environment, one)) continue;
     out.set("client_addr, state, query", {or_null(one.address), one.state, one.statement});
+    if (one.pid != 0)
+      out.set("client_hostname, application_name", {one.machine, one.application + ", pid " + std::to_string(one.pid)});
     out.set("backend_start, xact_start, query_start, state_change",
             {moment(one.connected_at), moment(one.transaction_at), moment(one.statement_at), moment(one.statement_at)});
     if (one.awaits != Awaits::nothing) out.set("wait_event_type, wait_event", {"Lock", wait_event(one.awaits)});

@@ -59,7 +59,7 @@ class DeadlockDetector {
 /// Those of `all`, which is in the order of the leaders' lists, that keep `waiter` from its row.
 std::vector<const proto::RowLock*> holders_against(const std::vector<proto::RowLock>& all, const proto::RowLock& waiter);
 
-/// Sessions of programs that serve no clients have numbers from here on. No list of sessions has them, so people see zero.
+/// Sessions of upkeep, and of programs up to release 0.5.0, have numbers from here on. No list of sessions has them, so people see zero.
 constexpr uint32_t first_unlisted_session = uint32_t{1} << 31;
 constexpr uint32_t shown_session(uint64_t session) {
   return session < first_unlisted_session ? static_cast<uint32_t>(session) : 0;
