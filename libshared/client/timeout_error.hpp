@@ -12,6 +12,16 @@
 
 namespace ddb::client {
 
+/// Nodes that this client reaches may still be cut off from each other.
+inline std::string missing_quorum(const std::vector<NodeId>& voters, Router& router) {
+  std::vector<NodeId> lost = voters;
+  std::erase_if(lost, [&](NodeId node) { return !router.cannot_reach(node); });
+  std::string text = "it needs a quorum, " + std::to_string(voters.size() / 2 + 1) + " of " + std::to_string(voters.size()) +
+                     " nodes that reach each other";
+  if (lost.empty()) return text;
+  return text + (lost.size() == 1 ? ", and node " : ", and nodes ") + brief_list(lost, ", ", 9) + " cannot be reached";
+}
+
 /// Adds the range that holds `key`, its nodes and a remedy to an unavailable or unknown_outcome error; other errors are
 /// unchanged. Sets `detail` to the key, from which SQL finds the table. Recovery discards data, so it is suggested only if no
 /// quorum is reachable.
@@ -41,6 +51,7 @@ inline void name_range(Error& error, Router& router, const Bytes& key) {
     if (error.hint.empty()) error.hint = "give both programs valid keys: see ddb-keys(1)";
     return;
   }
+  if (nodes.size() > 1) error.message += "; " + missing_quorum(nodes, router);
   const std::string who = nodes.size() == 1 ? "node " + brief_list(nodes) : "most of nodes " + brief_list(nodes, ", ", 9);
   error.hint += error.hint.empty() ? "" : "; ";
   error.hint += 2 * unreachable >= nodes.size()

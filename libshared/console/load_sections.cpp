@@ -5,8 +5,8 @@
 
 #include "base/brief.hpp"
 #include "cli/short_number.hpp"
-#include "console/blocking.hpp"
 #include "console/charts.hpp"
+#include "status/blocking.hpp"
 #include "status/facts.hpp"
 
 namespace ddb::console {
@@ -17,12 +17,12 @@ constexpr size_t sessions_shown = 25;
 constexpr size_t statements_shown = 8;
 constexpr size_t tree_depth_shown = 6;
 
-void add_session(Table& table, const TreeRow& row) {
+void add_session(Table& table, const status::TreeRow& row) {
   const auto& [one, waits_for, waits_at] = *row.session;
   const Html id{R"(<span style="padding-left:{}em">{}{}</span>)", std::min(row.depth, tree_depth_shown) - (row.depth > 0 ? 1 : 0),
                 row.depth > 0 ? "└ " : "", one.process};
   const bool in_transaction = one.state != "active" && one.transaction_at != 0;
-  const std::string age = brief_time(in_transaction ? Duration{one.seen_at - one.transaction_at} : statement_age(one));
+  const std::string age = brief_time(in_transaction ? Duration{one.seen_at - one.transaction_at} : status::statement_age(one));
   const std::string state =
       waits_for.empty() ? fmt::format("{} for {}", one.state, age) : fmt::format("waits {} for {}", age, waits_for);
   Html doing{"<b>{}</b> {}", state, statement(one.statement)};
@@ -32,7 +32,7 @@ void add_session(Table& table, const TreeRow& row) {
   table.row(row.depth > 0 || !waits_for.empty() ? "waiter"
             : row.waiters > 0                   ? "warn"
                                                 : "",
-            id, one.user, one.database, one.application, doing);
+            id, one.user, one.database, status::application_of(one), doing);
 }
 
 }  // namespace
@@ -52,7 +52,7 @@ Html sessions_section(const Snapshot& snapshot) {
   const status::SessionList& list = *snapshot.sessions;
   Table table{{"session"}, {"user", "o"}, {"database", "o"}, {"application", "o"}, {"state and statement", "w"}};
   size_t idle = 0, busy = 0;
-  for (const TreeRow& row : blocking_tree(list.sessions)) {
+  for (const status::TreeRow& row : status::blocking_tree(list.sessions)) {
     if (row.session->activity.state == "idle" && row.waiters == 0) ++idle;
     else if (++busy <= sessions_shown) add_session(table, row);
   }

@@ -9,8 +9,8 @@
 
 #include "client/fiber.hpp"
 #include "client/row_locks.hpp"
-#include "console/blocking.hpp"
 #include "gateway/statement_shape.hpp"
+#include "status/blocking.hpp"
 #include "status/facts.hpp"
 #include "status/look.hpp"
 
@@ -61,14 +61,18 @@ void remove_values(Snapshot& snapshot) {
 }  // namespace
 
 Snapshot Observer::take() {
-  Snapshot snapshot{.health = status::look_closely(options_.oracles, options_.limits), .backups = options_.backups};
+  keeper::HealthLimits limits = options_.limits;
+  limits.lock_wait = {};  // the page has its own list of sessions, which must agree with the warning
+  Snapshot snapshot{.health = status::look_closely(options_.oracles, limits), .backups = options_.backups};
   snapshot.problems = status::as_told(snapshot.health, keeper::diagnose(snapshot.health, options_.limits));
   const bool renews_slow = is_due(slow_due_, slow_interval);
   ask_cluster(snapshot, is_due(load_due_, load_interval), renews_slow || !space_);
   if (renews_slow && !options_.backups.empty()) history_ = backup::read_history(options_.backups);
   snapshot.heat = recent_.heat();
   if (!options_.has_values) remove_values(snapshot);
-  if (auto blocked = snapshot.sessions ? blocking_problem(snapshot.sessions->sessions) : std::nullopt)
+  const bool judges_waits = snapshot.sessions && options_.limits.lock_wait != Duration{};
+  if (auto blocked =
+          judges_waits ? status::blocking_problem(snapshot.sessions->sessions, options_.limits.lock_wait) : std::nullopt)
     snapshot.problems.push_back(*std::move(blocked));
   snapshot.traffic = recent_.traffic();
   snapshot.space = space_;

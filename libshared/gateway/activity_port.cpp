@@ -83,7 +83,7 @@ void ActivityPort::answer(BytesView question, bool is_member, Reply reply) const
   if (asked->topic == Topic::fragment && options_.fragments && is_member)
     return options_.fragments(asked->details, std::move(reply));
   if (asked->topic == Topic::probe && options_.probes) return options_.probes(asked->details, std::move(reply));
-  if (asked->topic > Topic::traffic && asked->topic != Topic::loads)
+  if (asked->topic > Topic::traffic && asked->topic != Topic::loads && asked->topic != Topic::service)
     return reply(fail(Code::bad_data, "this gateway does not know the question"));
   reply(options_.answer(asked->topic));
 }

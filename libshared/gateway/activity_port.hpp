@@ -13,7 +13,7 @@
 namespace ddb::gateway {
 
 /// On the wire: append only.
-enum class Topic : uint8_t { sessions, statements, traffic, fragment, probe, loads };
+enum class Topic : uint8_t { sessions, statements, traffic, fragment, probe, loads, service };
 
 /// In the metadata: behind this, a gateway's name; the value is the address of its port.
 constexpr std::string_view ports_prefix = "activity/at/";

@@ -94,6 +94,7 @@ Result<void> AllGateways::open_port(const net::Address& listen, bool insecure, A
 
 Bytes AllGateways::answer_to(Topic topic) const {
   if (topic == Topic::traffic) return codec::encode(traffic_->steps());
+  if (topic == Topic::service) return codec::encode(traffic_->recent());
   if (topic == Topic::loads) return codec::encode(here_->statements.loads().rates());
   return topic == Topic::sessions ? encode_sessions(here_->sessions.list()) : encode_totals(here_->statements.totals());
 }

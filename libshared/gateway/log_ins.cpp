@@ -44,6 +44,7 @@ Result<MemoryReservation> LogIns::admit_session(const LoginAttempt& who, uint64_
                 "close one, or raise its CONNECTION LIMIT");
   auto reserved = reserve_session(is_superuser);
   if (!reserved) tell(false, who, to_string(reserved.error()));
+  if (!reserved && is_full_) is_full_();
   return reserved;
 }
 

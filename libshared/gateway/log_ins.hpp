@@ -29,7 +29,9 @@ class LogIns {
     const Sessions* sessions = nullptr;  // nullptr: connections are not limited
     DefaultLimits* limits = nullptr;     // nullptr: sessions have none
   };
-  explicit LogIns(Room room) : room_{std::move(room)}, door_{room_.door} {}
+  /// `is_full` hears of each session that the gateway has no memory for.
+  explicit LogIns(Room room, std::function<void()> is_full = {})
+      : room_{std::move(room)}, door_{room_.door}, is_full_{std::move(is_full)} {}
 
   Method method() const { return door_.method(); }
   /// As Doorkeeper's.
@@ -65,6 +67,7 @@ class LogIns {
   Authenticator door_;
   Failures failures_;
   uint64_t failed_ = 0;
+  const std::function<void()> is_full_;
 };
 
 }  // namespace ddb::gateway

@@ -84,6 +84,8 @@ sql::SqlResult<sql::StatementResult> ServedSession::execute(std::string_view tex
   } else {
     measured.end({.text = text, .sqlstate = result.error().sqlstate, .examined = examined});
     context_.statements.add_error(result.error().sqlstate);
+    // Rows that cannot be sent to a client that has gone are no fault of the cluster.
+    if (!abandoned_) context_.statements.add_if_fault(result.error().error);
   }
   return result;
 }

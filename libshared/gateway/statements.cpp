@@ -10,6 +10,7 @@
 #include "cli/text.hpp"
 #include "net/log_pairs.hpp"
 #include "net/test_crash.hpp"
+#include "proto/overload.hpp"
 
 namespace ddb::gateway {
 
@@ -147,6 +148,12 @@ void Statements::log_slow(const Account& account, const Ending& ending, Duration
                                   static_cast<int64_t>(entry.totals.shape), net::log_value(entry.totals.text)));
 }
 
+void Statements::add_if_fault(const Error& error) {
+  // The SQLSTATE does not decide this, or any client could raise an alarm with RAISE.
+  if (error.code == Code::unavailable || error.code == Code::unknown_outcome) ++faults_.failed;
+  if (proto::time_to_come_back(error)) ++faults_.overloaded;
+}
+
 void Statements::add_error(std::string_view sqlstate) {
   // RAISE may name any code, which would let a client make series without bounds.
   constexpr std::string_view classes = "08 0A 21 22 23 25 26 28 2B 34 3B 3D 3F 40 42 53 54 55 57 58 HY P0 XX ";
@@ -186,6 +193,7 @@ void Statements::add_to(net::Exposition& out) const {
   auto errors = errors_;
   for (const char* const name : {"08", "40", "53", "58", "XX"}) errors.try_emplace(name, 0);
   for (const auto& [name, count] : errors) out.sample({{"class", name}}, count);
+  out.counter("ddb_log_ins_refused_total", "Clients that were turned away because the gateway was full.", faults_.refused_logins);
   out.counter("ddb_slow_statements_total", "Statements that took as long as --slow says, or longer.", slow_count_);
 }
 

@@ -12,6 +12,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "base/result.hpp"
 #include "gateway/activity.hpp"
 #include "gateway/database_loads.hpp"
 #include "gateway/statement_shape.hpp"
@@ -41,6 +42,13 @@ struct Ending {
   uint64_t rows = 0;
   std::string_view sqlstate{};  // empty: it succeeded
   uint64_t examined = 0;        // rows and index entries, by the nodes
+};
+
+/// What clients were denied through no fault of their own.
+struct ServiceFaults {
+  uint64_t failed = 0;      // statements, because a range or the oracle did not answer
+  uint64_t overloaded = 0;  // statements that a gateway or a node refused for its load
+  uint64_t refused_logins = 0;
 };
 
 /// Used on its loop's thread. A statement whose text came lately costs one hash of it and two table look-ups.
@@ -79,6 +87,11 @@ class Statements {
   void add(const Account& account, const Ending& ending, Duration time) { count(account, ending, time, nullptr); }
   /// Of every error that a client is told, also of those before a statement runs.
   void add_error(std::string_view sqlstate);
+  /// Counts such an error among faults(), if it is one (DG22).
+  void add_if_fault(const Error& error);
+  /// A client was turned away because the gateway has no room for another session.
+  void add_refusal() { ++faults_.refused_logins; }
+  const ServiceFaults& faults() const { return faults_; }
 
   /// The id and the verb of its shape.
   std::pair<uint64_t, Verb> identify(std::string_view text, Protocol protocol);
@@ -120,6 +133,7 @@ class Statements {
   std::set<Run*> running_;  // only with a log
   net::Timer sampler_;
   DatabaseLoads loads_;
+  ServiceFaults faults_;
 };
 
 /// Adds up totals of several gateways. Most total time first.

@@ -293,8 +293,10 @@ void Server::Impl::receive(const net::HttpRequest& request, const net::Connectio
 
 void Server::Impl::open_stream(Arrival arrival) {
   if (stopping) return arrival.reply.send(is_stopping());
-  if (streams.size() >= options.streams_max && !make_room())
+  if (streams.size() >= options.streams_max && !make_room()) {
+    options.context.statements.add_refusal();
     return arrival.reply.send(refusal(503, "UNAVAILABLE", "too many streams are at work, and this has not run: try again"));
+  }
   const uint32_t id = options.sessions.next_number();
   const auto stream = std::make_shared<ServedStream>(*this, id);
   streams.add(id, stream);

@@ -159,6 +159,12 @@ std::vector<NodeId> nodes_behind(const RangeHealth& range) {
   return nodes;
 }
 
+LogIndex highest_applied(const RangeHealth& range) {
+  LogIndex highest;
+  for (const auto& [node, applied] : range.applied_by) highest = std::max(highest, applied);
+  return highest;
+}
+
 /// For each node a range that it leads; failing that, one that it follows.
 std::vector<proto::ProbedRange> ranges_to_probe(const ClusterHealth& health) {
   std::set<NodeId> able, leaders, covered;
@@ -244,6 +250,28 @@ void add_stuck_replicas(ClusterHealth& health, const ClusterHealth& later) {
   for (const NodeHealth& node : health.nodes)
     if (stuck.contains(node.info.node))
       health.faults.push_back({Cause::stuck_replica, {Party::Role::node, node.info.node.value, node.info.address}});
+}
+
+std::vector<RangeId> busy_ranges(const ClusterHealth& health) {
+  std::set<RangeId> ids;
+  for (const proto::ProbedRange& probed : ranges_to_probe(health)) ids.insert(probed.range);
+  for (const auto& [id, range] : health.ranges)
+    if (range.leader && highest_applied(range) < range.last) ids.insert(id);
+  return {ids.begin(), ids.end()};
+}
+
+std::map<RangeId, LogIndex> find_stalled(const ClusterHealth& health, const ClusterHealth& later) {
+  std::map<RangeId, LogIndex> stalled;
+  for (const auto& [id, now] : later.ranges) {
+    const auto before = health.ranges.find(id);
+    if (before == health.ranges.end()) continue;
+    const RangeHealth& range = before->second;
+    const auto flushes = [&](const NodeHealth& node) { return range.up.contains(node.info.node) && may_hold_writes_back(node); };
+    if (!range.has_quorum() || range.lacks_room() || range.stopped || std::ranges::any_of(health.nodes, flushes)) continue;
+    const LogIndex applied = highest_applied(now);
+    if (now.leader && applied < now.last && applied == highest_applied(range)) stalled.emplace(id, applied);
+  }
+  return stalled;
 }
 
 std::vector<Fault> false_clocks(const ClusterHealth& health) {

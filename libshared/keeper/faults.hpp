@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -68,6 +69,11 @@ std::vector<Fault> find_faults(const ClusterHealth& health);
 std::vector<RangeId> uneven_ranges(const ClusterHealth& health);
 /// DG7: adds a fault for each node with such a replica that is no further in `later`, unless other faults may explain that.
 void add_stuck_replicas(ClusterHealth& health, const ClusterHealth& later);
+/// Ranges whose leader has entries to commit, or was given one by the probes.
+std::vector<RangeId> busy_ranges(const ClusterHealth& health);
+/// DG21: the ranges of `later` whose entries wait, and of which no replica has applied more than any had in `health`; with that index.
+/// Those that a full disk or a flush holds back are left out.
+std::map<RangeId, LogIndex> find_stalled(const ClusterHealth& health, const ClusterHealth& later);
 /// Those of find_faults() that are false clocks.
 std::vector<Fault> false_clocks(const ClusterHealth& health);
 /// The faults that one process sees by itself. It takes a dead peer for a cut link, and knows only the addresses of peers.

@@ -12,6 +12,7 @@
 #include "keeper/backup_health.hpp"
 #include "keeper/clocks.hpp"
 #include "keeper/fault_problems.hpp"
+#include "keeper/service_problems.hpp"
 #include "proto/neighbours.hpp"
 
 namespace ddb::keeper {
@@ -64,8 +65,7 @@ class Diagnosis {
       lost_oracle();
     } else {
       lost_ranges();
-      hung_majorities();
-      stalled_ranges();
+      stalled_ranges(hung_majorities());
       silent_nodes();
       oracles();
       disks();
@@ -137,12 +137,12 @@ class Diagnosis {
                                          : fmt::format("see to the {} of {} first", topic_of(fault->cause), fault->who.name());
   }
 
-  /// Their leaders may live on, and still nothing commits.
-  void hung_majorities() {
+  /// Their leaders may live on, and still nothing commits. Returns those ranges.
+  std::vector<RangeId> hung_majorities() {
     std::set<uint64_t> nodes, members;
     for (const Fault& fault : health_.faults)
       if (fault.cause == Cause::hung_disk) (fault.who.role == Party::Role::node ? nodes : members).insert(fault.who.id);
-    const auto ids = ranges_that([&](const RangeHealth& range) {
+    auto ids = ranges_that([&](const RangeHealth& range) {
       const auto writes = [&](NodeId node) { return range.up.contains(node) && !nodes.contains(node.value); };
       return range.has_quorum() && !most_voters(range.descriptor, writes);
     });
@@ -156,10 +156,11 @@ class Diagnosis {
         [&](const OracleHealth& oracle) { return votes(oracle) && !oracle.silence && !members.contains(oracle.id); });
     if (!members.empty() && 2 * writers.size() <= oracles_that(votes).size())
       alarm("disk", "the oracle takes no writes: too few members have working disks", remedy);
+    return ids;
   }
 
-  /// The probes of two looks have committed on none of their nodes, and the first one's entry still waits at the leader.
-  void stalled_ranges() {
+  /// The probes of two looks have committed on none of their nodes, and the first one's entry still waits at the leader; or DG21.
+  void stalled_ranges(const std::vector<RangeId>& explained) {
     std::set<NodeId> nodes;
     for (const Fault& fault : health_.faults)
       if (fault.cause == Cause::no_commit && fault.who.role == Party::Role::node) nodes.insert(NodeId{fault.who.id});
@@ -168,10 +169,20 @@ class Diagnosis {
       return range.has_quorum() && applied != range.applied_by.end() && applied->second < range.last &&
              std::ranges::includes(nodes, range.up);
     });
-    if (ids.empty()) return;
-    alarm("probe",
-          fmt::format("{} {} no writes: a probe has committed on no replica", with_tables(ids), verb_for(ids, "takes", "take")),
-          "start the silent nodes, and see which replica is behind: ddb-node status");
+    constexpr const char* remedy = "start the silent nodes, and see which replica is behind: ddb-node status";
+    if (!ids.empty())
+      alarm("probe",
+            fmt::format("{} {} no writes: a probe has committed on no replica", with_tables(ids), verb_for(ids, "takes", "take")),
+            remedy);
+    const auto others = ranges_that([&](const RangeHealth& range) {
+      const RangeId id = range.descriptor.id;
+      return health_.stalled.contains(id) && std::ranges::count(ids, id) == 0 && std::ranges::count(explained, id) == 0;
+    });
+    if (!others.empty())
+      alarm("probe",
+            fmt::format("{} {} no writes: no quorum confirms the entries of the leader", with_tables(others),
+                        verb_for(others, "takes", "take")),
+            remedy_among(Party::Role::node, remedy));
   }
 
   void lost_oracle() {
@@ -353,10 +364,9 @@ class Diagnosis {
   }
 
   void services() {
-    if (health_.gateways.size() < limits_.gateways) {
-      warn("gateway", fmt::format("{} of {} gateways serve clients", health_.gateways.size(), limits_.gateways),
-           "on their machines: systemctl start ddb-route@1");
-    }
+    const bool fails = std::ranges::count(problems_, Severity::critical, &Problem::severity) > 0;
+    std::ranges::move(service_problems(health_, limits_, fails), std::back_inserter(problems_));
+    if (health_.long_wait) problems_.push_back(*health_.long_wait);
     if (!health_.full_databases.empty()) {
       warn("limit", "databases refuse writes at their size limits: " + brief_list(health_.full_databases, ", "),
            "see ddb-status databases; delete rows, or ALTER DATABASE ... SET ddb.size_limit");

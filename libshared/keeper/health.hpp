@@ -120,6 +120,28 @@ struct IdleMigration {
   std::string database{};  // empty: the main one
 };
 
+/// Numbers are exit statuses of Nagios' plugins.
+enum class Severity : uint8_t {
+  ok = 0,
+  warning = 1,   // all works, but somebody has to see to it
+  critical = 2,  // some rows cannot be read or written
+};
+
+struct Problem {
+  Severity severity = Severity::warning;
+  std::string topic;   // one word, for programs
+  std::string text;    // one sentence
+  std::string remedy;  // commands
+};
+
+/// What the clients of one gateway have got in the last half minute.
+struct GatewayService {
+  uint64_t statements = 0;
+  uint64_t failed = 0;          // because a range or the oracle did not answer
+  uint64_t overloaded = 0;      // refused for the load of a gateway or a node
+  uint64_t refused_logins = 0;  // for lack of room
+};
+
 /// One look at a cluster.
 struct ClusterHealth {
   uint64_t cluster = 0;
@@ -149,6 +171,10 @@ struct ClusterHealth {
   std::map<std::string, proto::ProbeReply> gateway_probes{};  // by address
   std::vector<Fault> faults{};                                // those of find_faults() that have lasted (DG4)
   policy::Backlog backlog{};
+  std::vector<std::string> lost_gateways{};         // addresses of those that have ended without being stopped
+  std::map<std::string, GatewayService> service{};  // by address; of the gateways that tell it
+  std::map<RangeId, LogIndex> stalled{};  // DG21: ranges that commit nowhere, with the last entry that they have applied
+  std::optional<Problem> long_wait{};     // for a lock
 
   /// The first of `faults` that the running server at `address` has a part in; null: none.
   const Fault* fault_at(const std::string& address) const;
@@ -167,26 +193,13 @@ struct Release {
 std::vector<Release> releases_of(const ClusterHealth& health);
 
 struct HealthLimits {
-  uint64_t disk_percent = 90;            // a fuller disk is a problem
-  std::optional<Duration> backup_age{};  // an older backup is, and so is none; nullopt: backup_age_usual, if there is one
-  uint64_t key_days = 30;                // a key that ends sooner is
-  uint64_t gateways = 0;                 // fewer are
+  uint64_t disk_percent = 90;                    // a fuller disk is a problem
+  std::optional<Duration> backup_age{};          // an older backup is, and so is none; nullopt: backup_age_usual, if there is one
+  uint64_t key_days = 30;                        // a key that ends sooner is
+  uint64_t gateways = 0;                         // fewer are
+  Duration lock_wait = std::chrono::minutes{1};  // a longer wait for a lock is; zero: none is
 };
 constexpr Duration backup_age_usual = std::chrono::hours{26};
-
-/// Numbers are exit statuses of Nagios' plugins.
-enum class Severity : uint8_t {
-  ok = 0,
-  warning = 1,   // all works, but somebody has to see to it
-  critical = 2,  // some rows cannot be read or written
-};
-
-struct Problem {
-  Severity severity = Severity::warning;
-  std::string topic;   // one word, for programs
-  std::string text;    // one sentence
-  std::string remedy;  // commands
-};
 
 /// The worst first. What has one cause is one problem, so their number does not grow with the cluster.
 std::vector<Problem> diagnose(const ClusterHealth& health, const HealthLimits& limits);

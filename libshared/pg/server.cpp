@@ -235,6 +235,7 @@ void Server::Impl::accepted(net::ConnectionPtr connection) {
   // Libpq reads what it is told only once it has asked for TLS, or begun.
   const bool full = clients.size() - surplus >= options.connections_max;
   if (full && options.refused) options.refused(net::refusal_line(connection->peer(), "too many clients"));
+  if (full && options.statements != nullptr) options.statements->add_refusal();
   const auto client = std::make_shared<Client>(*this, std::move(connection), process, options.random(), full);
   clients.add(process, client);
   client->start();

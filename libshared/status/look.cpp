@@ -5,6 +5,7 @@
 #include <ctime>
 #include <list>
 #include <map>
+#include <ranges>
 #include <thread>
 
 #include "backup/suspect.hpp"
@@ -30,6 +31,7 @@
 #include "status/databases.hpp"
 #include "status/hot_ranges.hpp"
 #include "status/probes.hpp"
+#include "status/service.hpp"
 
 namespace ddb::status {
 
@@ -38,6 +40,8 @@ namespace {
 constexpr Duration metadata_patience = std::chrono::seconds{5};
 constexpr Duration election_patience = std::chrono::seconds{3};
 constexpr Duration stall_patience = std::chrono::seconds{1};
+constexpr Duration commit_patience = std::chrono::seconds{4};  // DG21; with stall_patience, longer than an election on slow disks
+constexpr Duration commit_poll = std::chrono::milliseconds{250};
 constexpr int64_t migration_start_seconds = 15;  // a worker reports only once it copies rows
 constexpr const char* last_backup_key = "backup/last";
 
@@ -119,6 +123,23 @@ class Looker {
       : addresses_{oracles}, cluster_{loop_, {.oracles = oracles, .timeout = metadata_patience}} {}
 
   Look run(Depth depth) && {
+    gather(depth);
+    return std::move(look_);
+  }
+
+  /// `earlier`: the look before this one; null: this is the first.
+  keeper::ClusterHealth run_closely(const keeper::HealthLimits& limits, const keeper::ClusterHealth* earlier) && {
+    gather(Depth::probes);
+    if (health_.no_metadata) return std::move(health_);
+    health_.stalled = keeper::find_stalled(health_, read_again(keeper::busy_ranges(health_)));
+    if (earlier != nullptr) keep_lasting_stalls(earlier->stalled);
+    read_service(cluster_, scheduler_, admin_client_.meta(), limits.lock_wait, health_);
+    read_tables();
+    return std::move(health_);
+  }
+
+ private:
+  void gather(Depth depth) {
     const bool closely = depth >= Depth::services;
     health_.now = std::time(nullptr);
     OracleSurvey{loop_}.run(addresses_, look_);
@@ -129,10 +150,22 @@ class Looker {
       health_.faults = keeper::find_faults(health_);
       keeper::add_stuck_replicas(health_, read_again(keeper::uneven_ranges(health_)));
     }
-    return std::move(look_);
   }
 
- private:
+  /// DG21.
+  void keep_lasting_stalls(const std::map<RangeId, LogIndex>& earlier) {
+    const auto keep_those_of = [this](const std::map<RangeId, LogIndex>& also) {
+      std::erase_if(health_.stalled,
+                    [&](const auto& one) { return !also.contains(one.first) || also.at(one.first) != one.second; });
+    };
+    keep_those_of(earlier);
+    for (const Instant until = net::Loop::now() + commit_patience; !health_.stalled.empty() && net::Loop::now() < until;) {
+      std::this_thread::sleep_for(commit_poll);
+      const auto ids = std::views::keys(health_.stalled);
+      keep_those_of(keeper::find_stalled(health_, read_again({ids.begin(), ids.end()})));
+    }
+  }
+
   Result<void> read_all(bool closely) {
     if (std::ranges::all_of(health_.oracles, [](const auto& oracle) { return oracle.silence.has_value(); }))
       return std::unexpected(*health_.oracles.front().silence);
@@ -142,7 +175,6 @@ class Looker {
     read_services();
     if (!so_far_) return so_far_;
     read_disks();
-    read_tables();
     read_jobs();
     health_.crashes = read_crashes(admin_client_, health_);
     read_databases();
@@ -359,7 +391,7 @@ class Looker {
       const keeper::RangeHealth& range = at.second;
       return range.leader && range.has_quorum() && !range.lacks_room() && !range.damaged && !range.stopped;
     };
-    if (std::ranges::all_of(health_.ranges, is_well)) return;
+    if (health_.stalled.empty() && std::ranges::all_of(health_.ranges, is_well)) return;
     const auto stored = sql::SchemaStore{admin_client_.meta()}.load();
     if (!stored) return;
     for (const auto& [id, table] : stored->schema.tables) {
@@ -409,16 +441,18 @@ keeper::ClusterHealth look_without_probes(const std::vector<net::Address>& oracl
 }
 
 keeper::ClusterHealth look_closely(const std::vector<net::Address>& oracles, const keeper::HealthLimits& limits) {
-  keeper::ClusterHealth first = Looker{oracles}.run(Depth::probes).health;
+  keeper::ClusterHealth first = Looker{oracles}.run_closely(limits, nullptr);
   const bool may_be_electing = std::ranges::any_of(keeper::diagnose(first, limits), [](const keeper::Problem& problem) {
     return problem.topic == "leader" || problem.topic == "quorum";
   });
-  const bool may_end_soon =
-      !first.idle_migrations.empty() || std::ranges::any_of(first.faults, keeper::may_be_transient, &keeper::Fault::cause);
+  const bool may_end_soon = !first.idle_migrations.empty() || !first.stalled.empty() || !first.lost_gateways.empty() ||
+                            first.long_wait || std::ranges::any_of(first.faults, keeper::may_be_transient, &keeper::Fault::cause);
   if (!may_be_electing && !may_end_soon) return first;
   std::this_thread::sleep_for(may_be_electing ? election_patience : stall_patience);
-  keeper::ClusterHealth second = Looker{oracles}.run(Depth::probes).health;
+  keeper::ClusterHealth second = Looker{oracles}.run_closely(limits, &first);
   second.faults = keeper::lasting_faults(first.faults, std::move(second.faults));
+  // DG4: a long statement may be caught in a short wait. The remedy names the session at the root.
+  if (second.long_wait && (!first.long_wait || first.long_wait->remedy != second.long_wait->remedy)) second.long_wait.reset();
   return second;
 }
 

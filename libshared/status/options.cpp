@@ -26,7 +26,8 @@ cli::Command& LimitOptions::add_to(cli::Command& command) {
       .option("--backup-age", backup_age_, "warn if the last backup is older, or there is none; default: 26h, if there is one")
       .option("--key-days", limits_.key_days, "warn of keys that end within this number of days")
       .between(0, 100'000)
-      .option("--gateways", limits_.gateways, "warn if fewer gateways serve clients");
+      .option("--gateways", limits_.gateways, "warn if fewer gateways serve clients")
+      .option("--lock-wait", limits_.lock_wait, "warn if a statement has waited this long for a lock; 0: never");
 }
 
 keeper::HealthLimits LimitOptions::chosen() const {

@@ -15,6 +15,9 @@ Result<std::vector<net::Address>> oracles_of(const cli::Context& context, const 
 /// When a cluster counts as unwell. It must outlive the commands' run.
 class LimitOptions {
  public:
+  /// `lock_wait`: the default of that limit.
+  explicit LimitOptions(Duration lock_wait = keeper::HealthLimits{}.lock_wait) { limits_.lock_wait = lock_wait; }
+
   cli::Command& add_to(cli::Command& command);
   keeper::HealthLimits chosen() const;
 

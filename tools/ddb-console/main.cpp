@@ -12,7 +12,7 @@ using namespace ddb;
 int main(int argc, char** argv) {
   cli::Tool tool{"ddb-console", "show a cluster on one live page, or write that page as a report"};
   console::ServerOptions options{.listen = {"127.0.0.1", 7100}, .every = std::chrono::seconds{5}};
-  status::LimitOptions limits;
+  status::LimitOptions limits{std::chrono::seconds{5}};
   std::string directory;
   bool report = false;
   tool.with_oracle()

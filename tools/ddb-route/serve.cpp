@@ -27,6 +27,7 @@
 #include "gateway/gateway.hpp"
 #include "gateway/gateway_metrics.hpp"
 #include "gateway/rpc_server.hpp"
+#include "gateway/serving_record.hpp"
 #include "jobs/scheduler.hpp"
 #include "net/advertise.hpp"
 #include "net/log_pairs.hpp"
@@ -257,7 +258,7 @@ class Daemon {
     if (is_first()) give_memory_back(decay_);
     const auto method = choose_method();
     if (!method) return std::unexpected(method.error());
-    log_ins_.emplace(room(*method));
+    log_ins_.emplace(room(*method), [this] { statements_.add_refusal(); });
     if (is_first() && serves_other_machines() && log_ins_->method() == gateway::Method::trust)
       log_.warning(cli::as_event("trust", "every client that reaches this machine has all rights: give --auth password"));
     const auto refused = [this](const std::string& line) { ++refused_, log_.warning(line); };
@@ -324,6 +325,7 @@ class Daemon {
     if (auto opened = open_activity_port(); !opened) tell_trouble(opened.error());
     if (is_first()) {
       start_threads();
+      record_serving();
       if (pg_) tell_serving("serves PostgreSQL clients on", pg_->address());
       if (http_) tell_serving("serves HTTP clients on", http_->address());
       cli::tell_started(log_);
@@ -337,6 +339,19 @@ class Daemon {
     fragments_.stop();
     loop_.run_until([this] { return !answering_ && fragments_.running() == 0; });
     return {};
+  }
+
+  /// Nobody watches over a database in a directory.
+  void record_serving() {
+    if (stopping_ || std::ranges::all_of(cluster_.oracles, &net::Address::is_local)) return;
+    const std::string address = registered_address();
+    if (auto done = gateway_.run([&] { return gateway::record_serving(gateway_.meta(), address); }); !done) tell_trouble(done.error());
+    recorded_address_ = address;
+    if (stopping_) record_stopping();
+  }
+
+  void record_stopping() {
+    if (!recorded_address_.empty()) gateway::record_stopping(gateway_.oracle(), std::exchange(recorded_address_, {}));
   }
 
   /// On the network by which the gateway reaches the oracle, whatever its clients use. A database in a directory gets none: the
@@ -501,6 +516,7 @@ class Daemon {
 
   void drain() {
     stopping_ = true;
+    record_stopping();
     crew_.tell(&Daemon::drain);
     dismiss(rpc_, &gateway::RpcServer::drain);
     dismiss(pg_, &pg::Server::drain);
@@ -563,6 +579,7 @@ class Daemon {
   std::unique_ptr<net::MetricsServer> metrics_;
   net::Timer patience_;
   net::Timer decay_{loop_};
+  std::string recorded_address_;  // of its serving record; empty: it has none
   uint64_t refused_ = 0;  // connections
   bool answering_ = true;  // other gateways
   bool serves_ = false;

@@ -262,7 +262,10 @@ void Conversation::ready() {
 void Conversation::fail(SqlError error, std::string_view text, size_t offset) {
   lookahead_.end();
   if (output_.leaves()) return transaction_.fail();
-  if (state_.surroundings.statements != nullptr) state_.surroundings.statements->add_error(error.sqlstate);
+  if (state_.surroundings.statements != nullptr) {
+    state_.surroundings.statements->add_error(error.sqlstate);
+    state_.surroundings.statements->add_if_fault(error.error);
+  }
   const bool placed = error.position && !text.empty();
   const size_t at = placed ? std::min(offset + error.position->offset, text.size()) : 0;
   Report report = errors_.report_of(error, placed ? text.substr(at) : std::string_view{});

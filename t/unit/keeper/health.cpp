@@ -204,3 +204,37 @@ TEST_CASE("a range without a leader points to slow disks, and an oracle on hung 
   CHECK(problems.at(0).remedy == "see to the disk of node 2 first");
   CHECK(cluster.said().contains("!! the oracle takes no writes"));
 }
+
+TEST_CASE("DG21: a range whose entries no replica applies is critical, whatever else the probes have found") {
+  Watched cluster{3, 2};
+  for (auto& [id, range] : cluster.health.ranges) {
+    range.last = LogIndex{9};
+    range.applied_by = {{NodeId{1}, LogIndex{7}}, {NodeId{2}, LogIndex{8}}};
+  }
+  keeper::ClusterHealth later = cluster.health;
+  later.ranges.at(RangeId{2}).last = LogIndex{20};
+  later.ranges.at(RangeId{2}).applied_by[NodeId{3}] = LogIndex{9};
+  cluster.health.faults.push_back({keeper::Cause::starved, {keeper::Party::Role::node, 3, "n:3"}});
+  cluster.health.stalled = keeper::find_stalled(cluster.health, later);
+  CHECK(cluster.said().starts_with("!! range 1 takes no writes: no quorum confirms the entries of the leader\n! "));
+
+  SUBCASE("an idle range is not") { later.ranges.at(RangeId{1}).last = LogIndex{8}; }
+  SUBCASE("nor is one that a flush holds back") { cluster.health.nodes[0].resources.emplace().flush_lag_ms = 5000; }
+  CHECK(keeper::find_stalled(cluster.health, later).empty());
+}
+
+TEST_CASE("DG22: failed statements count by their share, and refused logins at once") {
+  Watched cluster{3, 1};
+  auto& service = cluster.health.service;
+  service["a:1"] = {.statements = 1000, .failed = 49, .overloaded = 49};
+  service["b:1"] = {.statements = 2, .failed = 2};
+  CHECK(cluster.said().empty());
+  service["b:1"] = {.statements = 3, .failed = 3};
+  CHECK(cluster.said().starts_with("! 3 of 3 statements at gateway b:1 failed"));
+  service["a:1"].failed = 600;
+  CHECK(cluster.said().starts_with("!! 603 of 1003 statements at gateways a:1, b:1 failed"));
+  service = {{"a:1", {.statements = 1000, .overloaded = 50, .refused_logins = 1}}};
+  CHECK(cluster.said() ==
+        "! gateway a:1 refused 1 login in the last half minute, for lack of room\n"
+        "! 50 of 1000 statements at gateway a:1 were refused in the last half minute, for overload\n");
+}

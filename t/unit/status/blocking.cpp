@@ -1,4 +1,4 @@
-#include "console/blocking.hpp"
+#include "status/blocking.hpp"
 
 #include <doctest/doctest.h>
 
@@ -9,9 +9,11 @@
 #include <vector>
 
 using namespace ddb;
-using namespace ddb::console;
+using namespace ddb::status;
 
 namespace {
+
+constexpr Duration long_wait = std::chrono::seconds{5};
 
 status::Session waiting_for(uint32_t id, std::vector<uint32_t> holders, int64_t seconds = 1) {
   const std::string awaited = holders.empty() ? "" : "row";
@@ -58,9 +60,9 @@ TEST_CASE("each session is in the tree once, whoever waits for whom") {
 TEST_CASE("a long wait names the session at its root, however long the queue") {
   std::vector<status::Session> queue{waiting_for(1, {}, 600)};
   for (uint32_t id = 2; id <= 5000; ++id) queue.push_back(waiting_for(id, {id - 1}));
-  CHECK_FALSE(blocking_problem(queue));
+  CHECK_FALSE(blocking_problem(queue, long_wait));
   queue.push_back(waiting_for(5001, {5000}, 41));
-  CHECK(blocking_problem(queue)->text == "session 1 (ada, active) has blocked 5000 others for up to 41s");
-  CHECK(blocking_problem(queue)->remedy.ends_with("ddb-route end 1"));
-  CHECK(blocking_problem({waiting_for(7, {0}, 9)})->remedy.ends_with("ddb-route end --cancel 7"));
+  CHECK(blocking_problem(queue, long_wait)->text == "session 1 (ada, active) has blocked 5000 others for up to 41s");
+  CHECK(blocking_problem(queue, long_wait)->remedy.ends_with("ddb-route end 1"));
+  CHECK(blocking_problem({waiting_for(7, {0}, 9)}, long_wait)->remedy.ends_with("ddb-route end --cancel 7"));
 }
