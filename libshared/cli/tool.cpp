@@ -16,6 +16,7 @@
 #include "base/assert.hpp"
 #include "base/cause.hpp"
 #include "cli/init_process.hpp"
+#include "cli/program_audit.hpp"
 #include "cli/settings.hpp"
 #include "cli/spelling.hpp"
 #include "cli/text.hpp"
@@ -497,6 +498,9 @@ Result<void> Tool::act(Context& context) {
   const bool by_command = std::ranges::any_of(impl_->commands, [](const auto& one) { return one->app_->parsed() && one->uses_keys_; });
   if (by_command || (uses_keys_ && impl_->app.get_subcommands().empty())) {
     if (auto used = use_keys(); !used) return used;
+    // Arguments may hold secrets. The line comes first, so that a command that is killed has one too.
+    const auto chosen = impl_->app.get_subcommands();
+    audit_program("command", "name=" + (chosen.empty() ? impl_->name : chosen.front()->get_name()));
   }
   for (const auto& command : impl_->commands) {
     if (!command->app_->parsed()) continue;

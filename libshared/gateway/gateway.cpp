@@ -5,10 +5,12 @@
 #include <random>
 #include <utility>
 
+#include "cli/program_audit.hpp"
 #include "client/admin_client.hpp"
 #include "client/cluster_level.hpp"
 #include "client/row_locks.hpp"
 #include "codec/database_keys.hpp"
+#include "gateway/audit_line.hpp"
 #include "gateway/fiber_park.hpp"
 #include "gateway/fragment_client.hpp"
 #include "gateway/reference_time.hpp"
@@ -40,6 +42,14 @@ Result<std::unique_ptr<sql::Session>> numbered(Result<std::unique_ptr<sql::Sessi
   thread_local std::minstd_rand random{std::random_device{}()};
   if (session) (*session)->identify(sql::first_unlisted_session | random());
   return session;
+}
+
+/// SE12. Empty: this machine keeps no audit log of its programs.
+decltype(sql::SessionOptions::audit) audit_of_program(const OpenDatabase& database) {
+  if (!cli::has_program_audit()) return {};
+  return [name = database.shown_name()](std::string_view tag, std::string_view object, const Error* error) {
+    cli::audit_program("statement", audited_statement(name, tag, object, error));
+  };
 }
 
 }  // namespace
@@ -210,7 +220,11 @@ Result<std::unique_ptr<sql::Session>> Gateway::session_without_turns(OpenDatabas
   options.is_adopted = database.is_adopted();
   if (!transaction_limit()) return std::unexpected(transaction_limit().error());
   options.transaction_bytes_max = *transaction_limit();
-  return numbered(sql::Session::open(kv, database.catalog(), completed(std::move(options))));
+  if (programs_ && !options.audit) options.audit = audit_of_program(database);
+  auto session = sql::Session::open(kv, database.catalog(), completed(std::move(options)));
+  if (!session || !programs_) return numbered(std::move(session));
+  programs_->add(**session, database);
+  return session;
 }
 
 /// With what this gateway gives all of its sessions.

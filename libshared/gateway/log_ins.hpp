@@ -25,7 +25,9 @@ class LogIns {
     /// Hears of each that has ended, in one line. `in`: he came in.
     std::function<void(bool in, const LoginAttempt& who, const std::string& how)> told = {};
     /// Of what those who came in did, as sql::SessionOptions::audit; empty: nobody wants to know.
-    std::function<void(const LoginAttempt& who, std::string_view tag, std::string_view object, const Error* error)> audit = {};
+    std::function<void(const LoginAttempt& who, std::string_view database, std::string_view tag, std::string_view object,
+                       const Error* error)>
+        audit = {};
     const Sessions* sessions = nullptr;  // nullptr: connections are not limited
     DefaultLimits* limits = nullptr;     // nullptr: sessions have none
   };
@@ -51,10 +53,12 @@ class LogIns {
 
   uint64_t failed() const { return failed_; }
   /// For the session of somebody who came in; he is copied.
-  std::function<void(std::string_view tag, std::string_view object, const Error* error)> audit_of(const LoginAttempt& who) const {
+  std::function<void(std::string_view tag, std::string_view object, const Error* error)> audit_of(
+      const LoginAttempt& who, const std::string& database) const {
     if (!room_.audit) return {};
-    return
-        [this, who](std::string_view tag, std::string_view object, const Error* error) { room_.audit(who, tag, object, error); };
+    return [this, who, database](std::string_view tag, std::string_view object, const Error* error) {
+      room_.audit(who, database, tag, object, error);
+    };
   }
 
  private:

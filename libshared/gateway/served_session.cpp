@@ -32,7 +32,7 @@ sql::SqlResult<sql::Session*> ServedSession::open() {
   if (!memory) return std::unexpected(sql::SqlError{memory.error(), "53300", {}});
   sql::SessionOptions with;
   with.role = account_->role;
-  if (context_.log_ins != nullptr) with.audit = context_.log_ins->audit_of(who_);
+  if (context_.log_ins != nullptr) with.audit = context_.log_ins->audit_of(who_, account_->database);
   auto session = opener_(std::move(with));
   if (!session) return std::unexpected(sql::SqlError{session.error(), {}, {}});
   const auto rights = (*session)->rights();

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "base/overloaded.hpp"
+#include "pg/definer/command_audit.hpp"
 #include "pg/execute/leniency_uses.hpp"
 #include "pg/execute/statement_traits.hpp"
 #include "pg/parse/parameters.hpp"
@@ -176,8 +177,12 @@ Tag Dispatcher::dispatch(Statement& statement, std::span<const sql::Parameter> p
                                    : definers.namespaces.drop_extensions(command, alone);
           },
           [&](const CollationCommand& command) { return definers.collations.define_collation(command, alone); },
-          [&](const DatabaseCommand& command) { return definers.cluster.define_database(command, alone); },
-          [&](const DefaultsCommand& command) { return definers.cluster.define_defaults(command, alone); },
+          [&](const DatabaseCommand& command) {
+            return run_audited(state, command, [&] { return definers.cluster.define_database(command, alone); });
+          },
+          [&](const DefaultsCommand& command) {
+            return run_audited(state, command, [&] { return definers.cluster.define_defaults(command, alone); });
+          },
           [&](const AccessCommand& command) { return definers.cluster.change_access(command, alone); },
       },
       statement.command);

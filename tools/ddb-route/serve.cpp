@@ -21,6 +21,7 @@
 #include "crash_file.hpp"
 #include "gateway_threads.hpp"
 #include "gateway/all_gateways.hpp"
+#include "gateway/audit_line.hpp"
 #include "gateway/database_lock.hpp"
 #include "gateway/default_limits.hpp"
 #include "gateway/fragment_server.hpp"
@@ -244,8 +245,8 @@ class Daemon {
               else if (log_ins_->method() != gateway::Method::trust) log_.debug(fmt::format("event=log_in {} by={}", pairs(), net::log_value(how)));
             },
             .audit = options_.audit.empty() ? decltype(gateway::LogIns::Room::audit){}
-                                            : [this](const gateway::LoginAttempt& who, std::string_view tag, std::string_view object, const Error* error) {
-                                                first_.audit_.info(fmt::format("statement {} kind=\"{}\" object={} outcome={}", named(who), tag, sql::quote_name(object), error == nullptr ? "ok" : name_of(error->code)));
+                                            : [this](const gateway::LoginAttempt& who, std::string_view database, std::string_view tag, std::string_view object, const Error* error) {
+                                                first_.audit_.info(fmt::format("statement {} {}", named(who), gateway::audited_statement(database, tag, object, error)));
                                               },
             .sessions = &sessions_,
             .limits = &limits_};

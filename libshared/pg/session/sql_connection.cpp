@@ -39,7 +39,8 @@ SqlResult<void> SqlConnection::open() {
   options.policies = &policies_;
   options.fragment_context = &fragment_context_;
   options.batch_mode = [this] { return state_.settings.parsed().batches; };
-  if (state_.surroundings.log_ins != nullptr) options.audit = state_.surroundings.log_ins->audit_of(state_.login);
+  if (state_.surroundings.log_ins != nullptr)
+    options.audit = state_.surroundings.log_ins->audit_of(state_.login, state_.environment.database);
   options.extend_for = [](sqlite3* db, std::string_view sql) { TableFunctions{db}.add_for(sql); };
   options.table_text = with_typed_defaults;
   options.assign_cascaded = queries::assigned_column;
