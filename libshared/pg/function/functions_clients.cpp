@@ -10,6 +10,7 @@
 #include "pg/function/call.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/scan.hpp"
+#include "sql/access/rights.hpp"
 #include "sql/parse/sql_error.hpp"
 
 namespace ddb::pg {
@@ -100,15 +101,39 @@ void give_size_of_all(const Call& call, const std::string& database) {
   call.give(static_cast<int64_t>(sum.bytes()));
 }
 
+/// `grants`: those of a database.
+sql::Rights rights_under(const Environment& environment, std::shared_ptr<const sql::Access> grants) {
+  return sql::Rights::of_session(environment.access ? environment.access().get() : nullptr, std::move(grants), environment.role);
+}
+
+bool sees_all_sizes(const Environment& environment) {
+  const sql::Rights rights = rights_under(environment, nullptr);
+  return rights.everything() || rights.acts_as(sql::predefined::read_all_stats);
+}
+
+/// As in PostgreSQL, it takes CONNECT.
+void give_size_of_database(const Call& call, const std::string& name) {
+  const Environment& environment = call.environment();
+  if (!sees_all_sizes(environment) && environment.committed_schema) {
+    const auto schema = environment.committed_schema(name == environment.database ? "" : name);
+    if (schema == nullptr) return;  // it has just been dropped
+    if (!rights_under(environment, schema->access).holds(sql::Right::connect, sql::the_database))
+      return call.fail(SqlState::insufficient_privilege, "permission denied for database " + name);
+  }
+  give_size_of_all(call, name);
+}
+
 void database_size(const Call& call) {
   for (const auto& [name, oid] : databases_of(call.environment()))
-    if (call.type(0) == SQLITE_INTEGER ? call.integer(0) == oid : call.text(0) == name) return give_size_of_all(call, name);
+    if (call.type(0) == SQLITE_INTEGER ? call.integer(0) == oid : call.text(0) == name) return give_size_of_database(call, name);
   if (call.type(0) != SQLITE_INTEGER)
     call.fail(SqlState::invalid_catalog_name, "database \"" + call.text(0) + "\" does not exist");
 }
 
+/// The sum of all databases, less its own, would tell a tenant the size of the others.
 void tablespace_size(const Call& call) {
-  call.text(0) == "pg_default" || call.text(0) == "1663" ? give_size_of_all(call, "") : call.give(0);
+  if (call.text(0) != "pg_default" && call.text(0) != "1663") return call.give(0);
+  give_size_of_all(call, sees_all_sizes(call.environment()) ? "" : call.environment().database);
 }
 
 /// Zero: the session has no temporary tables.
