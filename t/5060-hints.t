@@ -33,6 +33,17 @@ test_expect_success 'the shell suggests dot commands' '
 	advises 64 "perhaps .tables" ddb-route --data db -c .tabels
 '
 
+test_expect_success "psql's -h runs nothing and fails, and is still for help" '
+	advises 64 "takes no host" ddb-route -h db.example -c "SELECT 1" && advises 64 "takes no host" ddb-route import rows.csv t -h db.example &&
+	ddb-route -h | grep Usage && ddb-route -h import | grep Usage && ddb-route --data db -h -c "SELECT 1" | grep Usage
+'
+
+test_expect_success "psql's -d still makes a directory, and says so" '
+	advises 0 "made the directory ./shop; for a database of a cluster, write --database shop" ddb-route -d shop -c "CREATE TABLE t (n)" &&
+	ddb-route -d shop -c "SELECT * FROM t" 2>err && ddb-route -d ./other -c "SELECT 1" 2>>err && ddb-route --data third -c "SELECT 1" 2>>err &&
+	test_cmp /dev/null err && advises 64 "not a URL" ddb-route -d postgresql://ada:sesame@db/shop -c "SELECT 1" && ! grep sesame err
+'
+
 test_expect_success 'a SQLite file is to be imported' '
 	touch app.db && advises 73 "ddb-route import" ddb-route --data app.db -c "SELECT 1"
 '

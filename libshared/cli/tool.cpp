@@ -11,6 +11,7 @@
 #include <exception>
 #include <limits>
 #include <map>
+#include <set>
 #include <system_error>
 
 #include "base/assert.hpp"
@@ -35,6 +36,8 @@ struct Tool::Impl {
   std::string oracle;
   std::string certs;
   Style style;
+  std::set<const CLI::App*> with_databases;  // commands whose -d names the directory of a database
+  std::string doubtful_directory;  // of -d: it does not exist, and may be meant as the name of a database
 
   Impl(std::string n, std::string purpose) : name{std::move(n)}, app{std::move(purpose), name} {}
 };
@@ -273,6 +276,7 @@ Command& Command::with_certs() {
 
 Command& Command::with_oracle_or_data(std::string& directory) {
   with_oracle();
+  tool_->impl_->with_databases.insert(app_);
   app_->add_option("-d,--data", directory, "use the database in this directory instead of a cluster")
       ->type_name("DIR")
       ->excludes("--oracle")
@@ -390,6 +394,15 @@ Result<std::vector<std::string>> Tool::words_of(int argc, const char* const* arg
       }
       continue;
     }
+    const std::string next = at + 1 < words.size() ? words[at + 1] : "";
+    const auto is_next = [&](const auto& one) { return one->app_->get_name() == next; };
+    if (word == "-h" && !next.empty() && !next.starts_with('-') && std::ranges::none_of(impl_->commands, is_next))
+      return fail(Code::usage, "-h is for help and takes no host, so nothing was run; -o names a cluster, and ddb-route -r a gateway");
+    if (word == "-d" && impl_->with_databases.contains(command->app_)) {
+      if (next.starts_with("postgres://") || next.starts_with("postgresql://"))
+        return fail(Code::usage, "-d takes a directory, not a URL; psql connects to that");
+      if (!next.empty() && !next.contains('/') && ::access(next.c_str(), F_OK) != 0) impl_->doubtful_directory = next;
+    }
     const auto takes_value = command->spell_out(word);
     if (!takes_value) return std::unexpected(takes_value.error());
     if (*takes_value) ++at;
@@ -468,6 +481,8 @@ int Tool::run(int argc, const char* const* argv) {
   context.out_ = &out;
   const auto done = guarded([&] { return act(context); });
   const auto closed = out.close();
+  if (const std::string& word = impl_->doubtful_directory; !word.empty() && ::access(word.c_str(), F_OK) == 0)
+    context.note(fmt::format("warning: -d means --data, and has made the directory ./{0}; for a database of a cluster, write --database {0}", word));
   if (out.broken_pipe()) raise_default(SIGPIPE);  // as any filter ends whose reader has gone: the shell sees it, nobody reads of it
   for (const auto& result : {closed, done}) {
     if (result) continue;

@@ -262,6 +262,8 @@ int main(int argc, char** argv) {
     if (auto fits = gateway::check_user_option(where.user, where.gateway); !fits) return fits;
     if (auto set = memory.apply(); !set) return set;
     if (auto set = gateway::set_transaction_limit(transaction_max); !set) return set;
+    if (!where.gateway.host.empty() && !where.directory.empty())
+      context.note("warning: -d and --data name a directory, and have no effect with -r; a database of the gateway is --database NAME");
     if (bail) filter.keep_going = false;
     if (!context.names_oracle() && where.directory.empty() && where.gateway.host.empty()) take_database(where, filter);
     if (filter.read_only && !where.directory.empty() && !std::filesystem::is_directory(where.directory + "/oracle-1"))
