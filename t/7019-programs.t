@@ -116,7 +116,7 @@ if command -v sqlite3 >/dev/null; then
 
 	test_expect_success 'so it does in the middle of a statement, and between the rows of a query' '
 		open busy ddb-sqlite run -- sqlite3 app.db && say busy "BEGIN; INSERT INTO t VALUES (6);" &&
-		say busy "WITH RECURSIVE r(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM r) SELECT count(*) FROM r;" &&
+		say busy "WITH RECURSIVE r(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM r) SELECT count(*) FROM r, t;" &&
 		busy=$(await ".application == \"sqlite3\" and .state == \"active\" and (.statement | startswith(\"WITH\"))") &&
 		ddb-route end "$busy" && say busy "COMMIT;" && say busy ".quit" && test_within 30 test_gone "$(cat busy.pid)" &&
 		open reader ddb-sqlite run -- /usr/bin/python3 -B "$top/t/sqlite/ended.py" app.db &&

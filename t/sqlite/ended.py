@@ -3,7 +3,8 @@
 import sqlite3
 import sys
 
-ROWS = "WITH RECURSIVE r(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM r WHERE i < 9000) SELECT i FROM r"
+ROWS = """WITH RECURSIVE r(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM r WHERE i < 9000)
+SELECT i FROM r WHERE EXISTS (SELECT 1 FROM t)"""
 
 
 def fails(step):
