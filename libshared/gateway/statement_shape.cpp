@@ -239,7 +239,15 @@ std::string_view name_of(Verb verb) {
 StatementShape shape_of(std::string_view statement, Protocol protocol) {
   ShapeScanner scanner{statement, protocol};
   ShapeBuilder builder;
-  for (ShapeToken token = scanner.next(); !token.text.empty(); token = scanner.next()) builder.add(token);
+  ShapeToken earlier, before;
+  for (ShapeToken token = scanner.next(); !token.text.empty();) {
+    const ShapeToken after = scanner.next();
+    // The oracle's log keeps the shapes of programs (PS3), so these lose a name rather than show a string.
+    if (protocol == Protocol::program && token.text.starts_with('"') && may_be_string(earlier, before, after))
+      token.kind = ShapeToken::Kind::value;
+    builder.add(token);
+    earlier = std::exchange(before, std::exchange(token, after));
+  }
   return builder.finish();
 }
 
