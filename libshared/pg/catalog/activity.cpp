@@ -52,9 +52,11 @@ void pg_stat_statements(Rows& out, const Schema&) {
 
 void pg_stat_activity(Rows& out, const Schema&) {
   for (const Activity& one : out.environment.activity ? out.environment.activity() : std::vector<Activity>{}) {
-    out.add("datname, pid, usename, application_name, query, backend_type",
-            {one.database, one.process, one.user, one.application, "<insufficient privilege>", "client backend"});
-    if (!may_see(out.environment, one)) continue;
+    out.add("datname, pid, application_name, query, backend_type",
+            {one.database, one.process, one.application, "<insufficient privilege>", "client backend"});
+    const bool seen = may_see(out.environment, one);
+    if (seen || one.pid == 0) out.set("usename", {one.user});  // a program's user is no role, but an account of the operator
+    if (!seen) continue;
     out.set("client_addr, state, query", {or_null(one.address), one.state, one.statement});
     if (one.pid != 0)
       out.set("client_hostname, application_name", {one.machine, one.application + ", pid " + std::to_string(one.pid)});
