@@ -39,7 +39,7 @@ test_expect_success "psql's -h runs nothing and fails, and is still for help" '
 '
 
 test_expect_success "psql's -d still makes a directory, and says so" '
-	advises 0 "made the directory ./shop; for a database of a cluster, write --database shop" ddb-route -d shop -c "CREATE TABLE t (n)" &&
+	advises 0 "no directory ./shop yet; for a database of a cluster, write --database shop" ddb-route -d shop -c "CREATE TABLE t (n)" &&
 	ddb-route -d shop -c "SELECT * FROM t" 2>err && ddb-route -d ./other -c "SELECT 1" 2>>err && ddb-route --data third -c "SELECT 1" 2>>err &&
 	test_cmp /dev/null err && advises 64 "not a URL" ddb-route -d postgresql://ada:sesame@db/shop -c "SELECT 1" && ! grep sesame err
 '

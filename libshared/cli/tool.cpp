@@ -479,10 +479,10 @@ int Tool::run(int argc, const char* const* argv) {
   context.tool_name_ = name;
   context.oracle_ = impl_->oracle;
   context.out_ = &out;
+  if (const std::string& word = impl_->doubtful_directory; !word.empty())
+    context.note(fmt::format("warning: -d means --data, and there is no directory ./{0} yet; for a database of a cluster, write --database {0}", word));
   const auto done = guarded([&] { return act(context); });
   const auto closed = out.close();
-  if (const std::string& word = impl_->doubtful_directory; !word.empty() && ::access(word.c_str(), F_OK) == 0)
-    context.note(fmt::format("warning: -d means --data, and has made the directory ./{0}; for a database of a cluster, write --database {0}", word));
   if (out.broken_pipe()) raise_default(SIGPIPE);  // as any filter ends whose reader has gone: the shell sees it, nobody reads of it
   for (const auto& result : {closed, done}) {
     if (result) continue;
