@@ -65,8 +65,9 @@ test_expect_success 'status and the console name it once the wait is long' '
 	ddb-console --report --lock-wait 1s >page && grep "pid $(cat cron.pid) on .* has blocked 1 other" page
 '
 
-test_expect_success 'an ordinary role neither sees its statement nor ends it' '
-	test "$(PGUSER=clerk answer "SELECT query, client_hostname FROM pg_stat_activity WHERE pid = $cron")" = "<insufficient privilege>|" &&
+test_expect_success 'an ordinary role sees neither its statement nor its system user, and cannot end it' '
+	test "$(PGUSER=clerk answer "SELECT query, client_hostname, usename FROM pg_stat_activity WHERE pid = $cron")" = "<insufficient privilege>||" &&
+	test "$(answer "SELECT usename FROM pg_stat_activity WHERE pid = $cron")" = "$(id -un)" &&
 	! PGUSER=clerk answer "SELECT pg_terminate_backend($cron)" 2>err && grep "permission denied" err
 '
 
@@ -76,7 +77,7 @@ test_expect_success 'end rolls it back, frees its locks, and runs none of its la
 '
 
 test_expect_success 'PS3: no value, comment or argument reaches the metadata' '
-	open secret ddb-route -c "SELECT 1 -- sesame" - && say secret "BEGIN; SELECT '\''sesame'\'' /* sesame */, 2 AS password, 3 AS sesame;" &&
+	open secret ddb-route -c "SELECT 1 -- sesame" - && say secret "BEGIN; SELECT '\''sesame'\'' /* sesame */, \"sesame\", 2 AS password, 3 AS sesame;" &&
 	secret=$(await ".pid == $(cat secret.pid) and (.statement | endswith(\"password\"))") &&
 	ddb-oracle get --prefix activity/program/ >stored && test "$(wc -l <stored)" = 2 && ! grep -ie sesame -e 736573616d65 stored listed &&
 	answer "SELECT pg_terminate_backend($secret)" && ends_with secret 143
@@ -121,8 +122,18 @@ if command -v sqlite3 >/dev/null; then
 		ddb-route end "$busy" && say busy "COMMIT;" && say busy ".quit" && test_within 30 test_gone "$(cat busy.pid)" &&
 		open reader ddb-sqlite run -- /usr/bin/python3 -B "$top/t/sqlite/ended.py" app.db &&
 		reader=$(await ".pid == $(cat reader.pid) and (.statement | startswith(\"WITH\"))") &&
-		ddb-route end "$reader" && say reader go && ends_with reader 0 &&
+		ddb-route end "$reader" && ends_with reader 0 &&
 		test "$(ddb-route --database app --no-header -c "SELECT n FROM t ORDER BY n" | xargs)" = "1 3 5 9"
+	'
+
+	test_expect_success 'a transaction that is ended during a write stays open, so its remainder is not committed' '
+		open debit ddb-sqlite run -- sqlite3 app.db && say debit "BEGIN; INSERT INTO t VALUES (10);" &&
+		say debit "UPDATE t SET n = n WHERE (WITH RECURSIVE r(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM r) SELECT count(*) FROM r) > 0;" &&
+		debit=$(await ".application == \"sqlite3\" and .state == \"active\" and (.statement | startswith(\"UPDATE\"))") &&
+		ddb-route end "$debit" && say debit "INSERT INTO t VALUES (11);" && say debit "COMMIT;" &&
+		say debit "ROLLBACK;" && say debit "INSERT INTO t VALUES (12);" && say debit ".quit" && ends_with debit 1 &&
+		test "$(grep -c "administrator has ended this transaction" debit.err)" -ge 2 &&
+		test "$(ddb-route --database app --no-header -c "SELECT n FROM t ORDER BY n" | xargs)" = "1 3 5 9 12"
 	'
 else
 	test_skip 'programs written for SQLite' 'no sqlite3: install sqlite3'

@@ -199,7 +199,7 @@ sql::SqlResult<void> AdoptedAttachments::follow(Connection& connection, std::str
     if (followed) followed = run(sql);
     if (!followed && kind == begin) return connection.open_changes.roll_back(), followed;
     // It lacks a savepoint that is older than its ATTACH, and all its changes came after that one.
-    if (!followed && kind == rollback_to && run("ROLLBACK")) (void)run("BEGIN");
+    if (!followed && kind == rollback_to && !attachment.has_ended_transaction() && run("ROLLBACK")) (void)run("BEGIN");
   }
   return all;
 }

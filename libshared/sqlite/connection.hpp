@@ -160,6 +160,9 @@ class Connection {
   sql::SqlResult<sql::Session::Description> describe(std::string_view sql);
   /// Repeated as long as others disturb it, the program is patient, and cannot tell.
   sql::SqlResult<sql::StatementResult> run(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer);
+  /// An administrator has ended the open transaction. The library must not roll it back in the program's place, or the program's
+  /// remaining statements would commit one by one. Takes the loop lock.
+  bool has_ended_transaction();
   /// `body`, in which modules run statements, is one statement for the program: it has one snapshot, happens whole or not at all, and is
   /// repeated as run() repeats. `writes`: it may change rows, so it takes the write lock until its transaction ends.
   sql::SqlResult<sql::StatementResult> run_as_one(bool writes, const std::function<sql::SqlResult<sql::StatementResult>()>& body);
@@ -318,6 +321,9 @@ class Connection {
   void await_rollback();
   /// Before each use of the session.
   void obey_end();
+  /// After a statement, while in_transaction_ is still as it was before that.
+  void obey_end_after(Ran& result);
+  void finish_end();
   static sql::SqlError ended_error();
   bool is_interrupted() const;
 
@@ -443,7 +449,11 @@ Result<void> Connection::with_inner(Body body) {
 template <class Body>
 Result<void> Connection::with_session(Body body) {
   const Guard guard{outer_};
-  return use([&]() -> Result<void> { return body(*seat_.session); }, [](const sql::SqlError& error) { return error.error; });
+  const auto unless_ended = [&]() -> Result<void> {
+    if (is_ended_) return std::unexpected(ended_error().error);  // the session has no transaction, and would commit at once
+    return body(*seat_.session);
+  };
+  return use(unless_ended, [](const sql::SqlError& error) { return error.error; });
 }
 
 }  // namespace ddb::sqlite

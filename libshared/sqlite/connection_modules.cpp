@@ -49,6 +49,7 @@ sql::SqlResult<void> Connection::run_unrepeatable(const std::function<Result<voi
   const Ran ran = run_as_one(true, [&]() -> Ran {
     replayer_.give_up();
     const auto done = with_session(body);
+    if (!done && is_ended_) return std::unexpected(ended_error());
     return done ? Ran{} : std::unexpected(sql::to_sql_error(done.error()));
   });
   return ran ? sql::SqlResult<void>{} : std::unexpected(ran.error());

@@ -74,6 +74,7 @@ Connection::Ran Connection::run_plain(std::string_view sql, std::span<const sql:
     const Request request{sql, parameters, effect_here(sql)};
     has_committed_ = false;
     Ran result = run_patiently(request, answer);
+    obey_end_after(result);
     take_counts(request, result);
     const bool is_undone = result ? result->kind == sql::StatementKind::rollback : result.error().sqlstate.starts_with("23");
     const bool is_alone = write_lock_->is_held() && seat_.shared->holder == write_lock_.get();

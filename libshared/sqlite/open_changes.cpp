@@ -97,13 +97,17 @@ void OpenChanges::settle() {
   const auto open = find(statement);
   make_final(*open);  // from here on SQLite hears of no interrupt, and an earlier one is seen below
   sql::SqlResult<void> ended = std::unexpected(interrupt_error());
-  if (connection_.interrupts.asked()) roll_back();
+  if (connection_.interrupts.asked()) undo();
   else ended = commit(statement, *open->answer, open->rows_shown);
   if (!ended) find(statement)->failure = std::move(ended.error());
   if (stepping_ == &statement) is_final_ = true;
 }
 
 void OpenChanges::roll_back() {
+  if (holds() || !connection_.has_ended_transaction()) undo();  // a held transaction is the library's own
+}
+
+void OpenChanges::undo() {
   const Statement* const held = held_.exchange(nullptr);
   if (!connection_.in_transaction()) return;
   sqlite3* const outer = connection_.outer();

@@ -57,6 +57,8 @@ class OpenChanges {
 
   std::vector<Open>::iterator find(const Statement& statement);
   void make_final(Open& open);
+  /// As roll_back(), but also of a transaction that an administrator has ended.
+  void undo();
   void forget(const Statement& statement);
   sql::SqlResult<sql::StatementResult> hold(const Statement& statement, Answer& answer);
   sql::SqlResult<sql::StatementResult> begin_with(const Statement& statement, Answer& answer);

@@ -33,6 +33,7 @@ class OpenQueries {
 
   // With the loop lock:
   void note_waiting(std::shared_ptr<OpenQuery> query) { waiting_ = std::move(query); }
+  bool has_waiting() const { return waiting_ != nullptr; }
   /// Before the session does anything else.
   void free_session();
   /// The process ends.
