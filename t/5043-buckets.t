@@ -68,6 +68,15 @@ test_expect_success 'probe tries a write, and leaves nothing' '
 	faults "delete 403 AccessDenied" && fails 77 "cannot remove" ddb-backup probe s3://shop/tried
 '
 
+test_expect_success 'a bucket may demand conditional writes and an encryption header' '
+	printf "%s\n" "If-None-Match *" "x-amz-server-side-encryption aws:kms" "x-amz-server-side-encryption-aws-kms-key-id alias/ours" >s3/policy &&
+	fails 77 "cannot write" ddb-backup probe s3://shop/guarded && fails 64 "no encryption" env DDB_BUCKET_SSE=rot13 ddb-backup probe s3://shop/guarded &&
+	fails 64 "DDB_BUCKET_SSE to aws:kms" env DDB_BUCKET_SSE_KEY=alias/ours ddb-backup probe s3://shop/guarded &&
+	(export DDB_BUCKET_SSE=aws:kms DDB_BUCKET_SSE_KEY=alias/ours && faults "put lose" && ddb-backup probe s3://shop/guarded &&
+		save full --data big s3://shop/guarded && ddb-backup verify s3://shop/guarded)
+'
+rm -rf s3/policy s3/shop/guarded
+
 test_expect_success 'a small file whose reply is lost, and a server without conditional writes' '
 	faults "put 409 ConditionalRequestConflict" "put lose" && save incr "$odd" && grep "^put 412 .*incr" s3/log &&
 	faults "put unconditional" "put unconditional" && save incr "$odd" && test "$(ddb-backup verify "$odd" | grep -c ^incr)" = 2

@@ -144,7 +144,9 @@ class Bucket final : public backup::Storage {
     if (const auto listed = client_.list_files(file); !listed) return std::unexpected(listed.error());
     Payload body;
     if (auto added = body.append(file); !added) return added;
-    if (const auto put = client_.call({.method = "PUT", .file = file, .body = &body}); !put) return std::unexpected(put.error());
+    // A policy may demand the condition that backups have. After a lost reply the file exists.
+    const auto put = client_.call({.method = "PUT", .file = file, .body = &body, .if_absent = true});
+    if (!put && put.error().code != Code::exists) return std::unexpected(put.error());
     const auto read = client_.call({.method = "GET", .file = file});
     if (auto erased = erase({.method = "DELETE", .file = file}); !erased) return erased;
     if (!read) return std::unexpected(read.error());

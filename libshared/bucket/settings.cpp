@@ -165,6 +165,16 @@ Result<Settings> read_settings(const Environment& environment, std::string_view 
   const char* const end = attempts.data() + attempts.size();
   if (std::from_chars(attempts.data(), end, settings->attempts_max).ptr != end || settings->attempts_max < 1)
     return fail(Code::usage, attempts + " is not a number of attempts", "change AWS_MAX_ATTEMPTS");
+
+  settings->encryption = variable("DDB_BUCKET_SSE");
+  settings->encryption_key = variable("DDB_BUCKET_SSE_KEY");
+  const bool uses_kms = settings->encryption == "aws:kms" || settings->encryption == "aws:kms:dsse";
+  if (!uses_kms && !settings->encryption.empty() && settings->encryption != "AES256")
+    return fail(Code::usage, settings->encryption + " is no encryption of a server",
+                "set DDB_BUCKET_SSE to AES256, aws:kms or aws:kms:dsse");
+  if (const std::string& key = settings->encryption_key; !key.empty() && (!uses_kms || !is_word(key, "-_:/")))
+    return fail(Code::usage, "DDB_BUCKET_SSE_KEY cannot be used",
+                "name the id or ARN of a key in it, and set DDB_BUCKET_SSE to aws:kms");
   return settings;
 }
 

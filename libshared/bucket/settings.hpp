@@ -28,8 +28,10 @@ struct Settings {
   std::string prefix{};  // of the keys: empty, or with a slash at its end
   std::string url{};     // of the bucket, without a slash at its end
   std::string region{};
-  std::string authorities{};  // a file of certificates; empty: the system's
-  int attempts_max = 12;      // of one request
+  std::string authorities{};     // a file of certificates; empty: the system's
+  int attempts_max = 12;         // of one request
+  std::string encryption{};      // that the server is asked to apply to new files, such as aws:kms; empty: the bucket's default
+  std::string encryption_key{};  // the id of a key in KMS; empty: the default one
 };
 
 /// `address`: s3://bucket/prefix. `endpoint`: overrides the environment's, unless it is empty. Errors: usage.

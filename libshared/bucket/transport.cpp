@@ -47,6 +47,11 @@ std::unique_ptr<curl_slist, void (*)(curl_slist*)> headers_of(const Settings& se
   if (request.method == "PUT") headers["content-md5"] = request.body->md5_base64();  // Object Lock demands it
   if (request.body != nullptr) headers["content-type"] = "application/octet-stream";
   if (request.if_absent) headers["if-none-match"] = "*";
+  // S3 refuses these on the parts of an upload, which inherit them from its beginning.
+  if (request.body != nullptr && !request.query.contains("uploadId") && !settings.encryption.empty()) {
+    headers["x-amz-server-side-encryption"] = settings.encryption;
+    if (!settings.encryption_key.empty()) headers["x-amz-server-side-encryption-aws-kms-key-id"] = settings.encryption_key;
+  }
   sign(headers, request.method, url_of(settings, request), settings.region, credentials, std::time(nullptr));
   curl_slist* list = nullptr;
   for (const auto& [name, value] : headers) list = curl_slist_append(list, fmt::format("{}: {}", name, value).c_str());

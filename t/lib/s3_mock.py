@@ -6,6 +6,7 @@ DIR/uploads   a folder for each unfinished upload
 DIR/token     if it exists, the only session token that has not expired
 DIR/faults    lines "OPERATION FAULT", each used once and in order; see Handler.answer()
 DIR/always    such lines that stay
+DIR/policy    lines "HEADER VALUE" that a request must have to create a file, and a part of an upload must not
 DIR/log       a line "OPERATION STATUS KEY" for each request
 """
 
@@ -180,6 +181,11 @@ class Handler(BaseHTTPRequestHandler):
                 return 200, element("ListMultipartUploadsResult", element("Upload", Key=key, UploadId=name), **more)
         return 200, element("ListMultipartUploadsResult", IsTruncated="false")
 
+    def check_policy(self):
+        for header, value in map(str.split, lines("policy")):
+            creating = ("put", "complete" if header == "If-None-Match" else "begin")
+            require(self.headers[header] == (value if self.operation() in creating else None), 403, "AccessDenied")
+
     def answer(self, path, fault):
         """Faults: "STATUS CODE"; "blank", an empty 200; "expire", the token changes; "unconditional", If-None-Match is not
         implemented; "lose" and "cut", the request has its effect, and none or half of its reply arrives; "pass", none."""
@@ -191,6 +197,7 @@ class Handler(BaseHTTPRequestHandler):
         md5 = base64.b64encode(hashlib.md5(self.body).digest()).decode()
         require(self.command != "PUT" or self.headers["Content-MD5"] == md5, 400, "InvalidDigest")
         require(fault != ["unconditional"] or "If-None-Match" not in self.headers, 501, "NotImplemented")
+        self.check_policy()
         if fault[:1] == ["409"] and self.operation() == "complete":
             self.on_abort()
         if len(fault) == 2:
