@@ -9,6 +9,7 @@
 #include "codec/crc.hpp"
 #include "env/dropped.hpp"
 #include "proto/stub_event.hpp"
+#include "sql/catalog/database_swap.hpp"
 #include "sql/catalog/schema_store.hpp"
 
 namespace ddb::gateway {
@@ -43,6 +44,7 @@ void report_alias(const OtherDatabases::Room& room, const std::string& name) {
 }  // namespace
 
 Result<std::shared_ptr<OpenDatabase>> OtherDatabases::find(const std::string& name, bool& is_new, sql::UnknownName unknown) {
+  const Instant asked = net::Loop::now();
   const auto found = databases_.find(name, unknown);
   if (!found) return std::unexpected(found.error());
   is_new = found->is_new;
@@ -59,7 +61,10 @@ Result<std::shared_ptr<OpenDatabase>> OtherDatabases::find(const std::string& na
   };
   while (!open_.contains(number))
     if (const auto opened = opening_->run(open_once, number); !opened) return std::unexpected(opened.error());
-  open_.at(number).named = net::Loop::now();
+  Held& held = open_.at(number);
+  held.name = name;
+  // DB6: `handed_over` begins with the opening, so this name was read while a rename would have seen this gateway.
+  if (held.handed_over < asked) held.named = asked;
   return find_open(number);
 }
 
@@ -80,7 +85,7 @@ Result<std::shared_ptr<OpenDatabase>> OtherDatabases::open(const std::string& na
   options.refresh_interval = other_refresh_interval;
   if (auto opened = database->open(room_.kv, std::move(options)); !opened) return std::unexpected(opened.error());
   const Instant now = net::Loop::now();
-  const auto [held, is_first] = open_.try_emplace(number, Held{database, own, now, now, name, now});
+  const auto [held, is_first] = open_.try_emplace(number, Held{database, own, now, now, name, now - sql::database_name_trust});
   DDB_ASSERT(is_first);
   held->second.memory.resize(memory_of(*database));
   return database;
@@ -105,7 +110,7 @@ void OtherDatabases::make_room() {
 Result<std::shared_ptr<OpenDatabase>> OtherDatabases::find_listed(const std::string& name) {
   // Nobody can drop a database that is open here, unless this gateway has lost its lease.
   for (auto& [number, held] : open_) {
-    if (held.name != name || net::Loop::now() - held.named >= keep_open) continue;
+    if (held.name != name || net::Loop::now() - held.named >= sql::database_name_trust) continue;
     held.used = net::Loop::now();
     return held.database;
   }

@@ -94,6 +94,7 @@ inline constexpr std::array meta_list = [] {
       MetaKey{"databases/next", databases, cluster, left_out, vital, ignores},
       MetaKey{"draft/", nothing, database, left_out, little, harms},
       MetaKey{"drained/", nothing, cluster, left_out, little, knows},
+      MetaKey{"dropping/", nothing, cluster, left_out, little, ignores},
       MetaKey{"gateway/", nothing, database, left_out, little, knows},
       MetaKey{"gateway_address/", nothing, database, left_out, little, ignores},
       MetaKey{"gateway_level/", nothing, database, left_out, little, ignores},

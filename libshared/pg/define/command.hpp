@@ -182,14 +182,15 @@ struct LockCommand {
   LockMode mode = LockMode::access_exclusive;
   bool waits = true;
 };
-/// CREATE or DROP DATABASE.
+/// CREATE, DROP or ALTER DATABASE, but not its SET.
 struct DatabaseCommand {
   std::string name;
   std::string owner = {};  // empty: whoever makes it
   bool creates = false;
   bool if_exists = false;
-  bool alters = false;                                  // gives it to the owner
-  std::string source = {};                              // the TEMPLATE to copy; empty: none
+  bool alters = false;                                  // gives it to the owner, or renames `source` to `name`
+  bool forces = false;                                  // DROP ends the sessions of the database
+  std::string source = {};                              // the TEMPLATE to copy, or the one to rename; empty: none
   std::optional<sql::CollationDescriptor> locale = {};  // nullopt: none was given
 };
 /// CREATE or DROP COLLATION, or REFRESH VERSION of one or of the database.

@@ -54,8 +54,14 @@ Command create_database(const Node& node, const Reading&) {
 }
 
 Command drop_database(const Node& node, const Reading&) {
-  node["options"].skip();  // FORCE
-  return DatabaseCommand{.name = text_of(node, "dbname"), .if_exists = says(node, "missing_ok")};
+  node["options"].skip();  // the grammar has only FORCE
+  return DatabaseCommand{
+      .name = text_of(node, "dbname"), .if_exists = says(node, "missing_ok"), .forces = node["options"].size() > 0};
+}
+
+Command rename_database(const Node& node, const Reading&) {
+  node.skip();
+  return DatabaseCommand{.name = text_of(node, "newname"), .alters = true, .source = text_of(node, "subname")};
 }
 
 Command defaults(const Node& node, const Reading& reading) {
@@ -164,8 +170,8 @@ const CommandKinds database_commands{
     {{"CreatedbStmt"}, {}, create_database},
     {{"DropdbStmt"}, {}, drop_database},
     {{"AlterDatabaseSetStmt", "AlterRoleSetStmt"}, {}, defaults},
-    {{"AlterDatabaseStmt"}, {}, nullptr, "ALTER DATABASE but OWNER TO and SET"},
-    {{"RenameStmt"}, {"OBJECT_DATABASE"}, nullptr, "renaming a database", "load a dump into a new one"},
+    {{"AlterDatabaseStmt"}, {}, nullptr, "ALTER DATABASE but OWNER TO, RENAME TO and SET"},
+    {{"RenameStmt"}, {"OBJECT_DATABASE"}, rename_database},
     {{"CreateSchemaStmt"}, {}, create_schema},
     {{"DropStmt"}, {"OBJECT_SCHEMA"}, drop_schemas},
     {{"RenameStmt"}, {"OBJECT_SCHEMA"}, rename_schema},

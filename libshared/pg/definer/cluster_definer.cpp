@@ -6,6 +6,7 @@
 #include <set>
 
 #include "base/overloaded.hpp"
+#include "pg/catalog/catalog.hpp"
 #include "pg/define/names.hpp"
 #include "pg/definer/planned_change.hpp"
 #include "pg/parse/source_text.hpp"
@@ -15,6 +16,7 @@
 #include "sql/access/grants.hpp"
 #include "sql/access/password.hpp"
 #include "sql/access/rights.hpp"
+#include "sql/catalog/database_swap.hpp"
 #include "sql/catalog/session_defaults.hpp"
 #include "sql/catalog/stored_access.hpp"
 #include "sql/numbering/sequence.hpp"
@@ -64,7 +66,8 @@ std::string given_to(const std::string& statement, const sql::Access& grants, co
 }  // namespace
 
 std::string ClusterDefiner::define_database(const DatabaseCommand& command, bool alone) {
-  if (command.alters) return give_database(command, alone);
+  if (command.alters)
+    return command.source.empty() ? give_database(command, alone) : rename_database(command.source, command.name, alone);
   std::string tag = command.creates ? "CREATE DATABASE" : "DROP DATABASE";
   if (!state().surroundings.databases.connect) stop("0A000", tag + " is not supported here");
   if (!is_own(alone)) stop("25001", tag + " cannot run inside a transaction block");
@@ -109,18 +112,69 @@ void ClusterDefiner::copy_database(const DatabaseCommand& command) {
   if (!exists(command.source)) stop("3D000", is_missing("template database", command.source));
   check_owns(command.source);
   const auto done = copy(command.source, command.name, [this] { return state().locks.sleep({}); });
-  if (done) return;
-  sql::SqlError error = database_error(done.error());
+  if (!done) stop_waiting(done.error());
+}
+
+void ClusterDefiner::stop_waiting(const Error& why) const {
+  sql::SqlError error = why.state == SqlState::insufficient_privilege ? sql::to_sql_error(why) : database_error(why);
   reword(error, state().timed_out);
   stop(std::move(error));
+}
+
+std::string ClusterDefiner::rename_database(const std::string& name, const std::string& new_name, bool alone) {
+  if (!state().surroundings.databases.connect || state().environment.cluster == nullptr)
+    stop("0A000", "renaming a database is not supported here");
+  if (!is_own(alone))
+    stop("25001", "ALTER DATABASE ... RENAME cannot run inside a transaction block", "send it as a statement by itself");
+  check_exists(name);
+  check_owns(name);
+  const auto access = state().roles();
+  if (const sql::Role* const self = present_role(access); !is_superuser() && (self == nullptr || !self->creates_databases))
+    stop("42501", "permission denied to rename database", "it takes CREATEDB");
+  if (exists(new_name)) stop("42P04", "database \"" + new_name + "\" already exists");
+  if (name == state().environment.database) stop("0A000", "current database cannot be renamed", "connect to another one");
+  const auto done = sql::rename_with_settings(*state().environment.cluster, name, new_name,
+                                              [this](Duration time) { return state().locks.sleep(time); });
+  if (!done) stop_waiting(done.error());
+  return "ALTER DATABASE";
+}
+
+/// As in PostgreSQL, no session is ended unless the role may end all. DB5.
+Result<void> ClusterDefiner::drop_by_force(const std::string& name) {
+  constexpr int rounds_max = 2;  // the second ends those that were logging in during the first
+  gateway::AllGateways* const gateways = state().surroundings.gateways;
+  env::Meta* const cluster = state().environment.cluster;
+  if (gateways == nullptr || cluster == nullptr) stop("0A000", "DROP DATABASE ... WITH (FORCE) is not supported here");
+  const auto lease = sql::refuse_new_clients(*cluster, name);
+  if (!lease) return std::unexpected(lease.error());
+  const auto end_and_drop = [&]() -> Result<void> {
+    auto all = gateways->sessions();
+    if (!all.asked) return all.asked;
+    std::erase_if(all.rows, [&](const Activity& one) { return one.database != name; });
+    if (!std::ranges::all_of(all.rows, [&](const Activity& one) { return may_signal(state().environment, one); }))
+      return fail(SqlState::insufficient_privilege,
+                  "permission denied: must be a member of the role whose process is being terminated",
+                  "end the sessions of other roles first, or have pg_signal_backend granted");
+    for (const Activity& one : all.rows)
+      if (auto told = gateways->signal(one, true); !told) return told;
+    return state().surroundings.databases.drop(name);
+  };
+  auto done = end_and_drop();
+  for (int round = 1; !done && done.error().code == Code::try_again && round < rounds_max; ++round) {
+    done = state().locks.sleep({});
+    if (done) done = cluster->keep_alive(*lease);
+    if (done) done = end_and_drop();
+  }
+  (void)cluster->revoke(*lease);  // otherwise it ends by itself
+  return done;
 }
 
 void ClusterDefiner::drop_database(const DatabaseCommand& command) {
   if (command.name == state().environment.database) stop("55006", "cannot drop the currently open database");
   if (!is_superuser() && !exists(command.name)) return skip(command.if_exists, "3D000", is_missing("database", command.name));
   check_owns(command.name);
-  if (const auto done = state().surroundings.databases.drop(command.name); !done) {
-    if (!command.if_exists || done.error().code != Code::not_found) stop(database_error(done.error()));
+  if (const auto done = command.forces ? drop_by_force(command.name) : state().surroundings.databases.drop(command.name); !done) {
+    if (!command.if_exists || done.error().code != Code::not_found) stop_waiting(done.error());
     return skip(true, "3D000", is_missing("database", command.name));
   }
   const auto forget = [&](std::vector<sql::SessionDefaults>& known) {

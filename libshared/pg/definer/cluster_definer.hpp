@@ -22,6 +22,11 @@ class ClusterDefiner : public Definer {
   void store_locale(const DatabaseCommand& command);
   void copy_database(const DatabaseCommand& command);
   void drop_database(const DatabaseCommand& command);
+  /// Errors: as DatabaseRoom::drop; 42501: the role may not end one of the sessions.
+  Result<void> drop_by_force(const std::string& name);
+  std::string rename_database(const std::string& name, const std::string& new_name, bool alone);
+  /// Stops with the error of a call for a database, which a cancel or a timeout may have ended.
+  [[noreturn]] void stop_waiting(const Error& why) const;
   std::string give_database(const DatabaseCommand& command, bool alone);
   /// Drops the objects of these roles in this database. An empty name is the present role.
   void drop_owned(const std::vector<std::string>& roles, bool cascades);

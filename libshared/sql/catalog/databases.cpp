@@ -15,6 +15,8 @@
 #include "proto/collect.hpp"
 #include "proto/meta_keys.hpp"
 #include "proto/strict.hpp"
+#include "sql/catalog/database_defaults.hpp"
+#include "sql/catalog/database_swap.hpp"
 #include "sql/catalog/find_database.hpp"
 #include "sql/catalog/job_record.hpp"
 #include "sql/catalog/rename_database.hpp"
@@ -31,6 +33,18 @@ constexpr std::string_view name_prefix = "databases/name/";
 constexpr std::string_view next_key = "databases/next";
 constexpr unsigned ids_log2 = codec::database_id_bits;
 
+/// A DatabaseRecord with what only logins read. Stored: append fields only.
+struct GuardedRecord {
+  DatabaseKind kind = DatabaseKind::main;
+  uint64_t number = 0;
+  bool may_be_dropping = false;  // DB5
+
+  static constexpr auto fields() {
+    return FieldList<&GuardedRecord::kind, &GuardedRecord::number, &GuardedRecord::may_be_dropping>{};
+  }
+};
+
+Bytes dropping_key(uint64_t number) { return "dropping/" + proto::meta_id(number); }
 Bytes name_key(std::string_view name) { return Bytes{name_prefix} + Bytes{name}; }
 Bytes prefix_of(uint64_t number) { return "database/" + proto::meta_id(number) + "/"; }
 
@@ -83,6 +97,58 @@ Result<void> check_unused(env::Meta& meta, uint64_t number, std::string_view nam
               "end their connections, and try again");
 }
 
+/// DB5. try_again: a forced DROP is running.
+Result<void> check_admits_clients(env::Meta& meta, const env::MetaEntry& entry, std::string_view name) {
+  const GuardedRecord record = codec::decode<GuardedRecord>(entry.value).value_or(GuardedRecord{});
+  if (!record.may_be_dropping) return {};
+  const auto dropping = meta.range(dropping_key(record.number), {});
+  if (!dropping) return std::unexpected(dropping.error());
+  if (dropping->entries.empty()) return {};
+  return fail(Code::try_again, fmt::format("database \"{}\" is being dropped", name), "connect to another one, or try again");
+}
+
+struct OwnName {
+  uint64_t number = 0;
+  Revision revision;  // of the name's key
+};
+
+/// not_found; refused: it is the main database, which cannot be `treated` so.
+Result<OwnName> read_own_name(env::Meta& meta, std::string_view name, std::string_view treated, std::string hint) {
+  const auto entry = read_name(meta, name);
+  if (!entry) return std::unexpected(entry.error());
+  if (!entry->mod_revision) return is_gone(name);
+  const auto record = read_record(*entry);
+  if (!record) return std::unexpected(record.error());
+  if (record->kind == DatabaseKind::dropped) return is_gone(name);
+  if (record->kind == DatabaseKind::main)
+    return fail(Code::refused, fmt::format("\"{}\" is the main database, which cannot be {}", name, treated), std::move(hint));
+  return OwnName{record->number, entry->mod_revision};
+}
+
+Result<OwnName> read_name_to_drop(env::Meta& meta, std::string_view name) {
+  return read_own_name(meta, name, "dropped", "drop its tables");
+}
+
+/// Renames in one write with `also`, and returns the database's number. Errors: as rename_database().
+Result<uint64_t> move_name(env::Meta& meta, std::string_view name, std::string_view new_name, AlsoInMeta also) {
+  const auto from = read_own_name(meta, name, "renamed", {});
+  if (!from) return std::unexpected(from.error());
+  const auto to = read_name(meta, new_name);
+  if (!to) return std::unexpected(to.error());
+  const auto taken = to->mod_revision ? read_record(*to) : Result<DatabaseRecord>{{DatabaseKind::dropped, 0}};
+  if (!taken) return std::unexpected(taken.error());
+  if (taken->kind != DatabaseKind::dropped) return fail(Code::exists, fmt::format("database \"{}\" already exists", new_name));
+  if (auto unused = check_unused(meta, from->number, name); !unused) return std::unexpected(unused.error());
+  also.compares.push_back({name_key(name), from->revision});
+  also.compares.push_back({name_key(new_name), to->mod_revision});
+  also.ops.push_back(meta_put(name_key(name), codec::encode(DatabaseRecord{DatabaseKind::dropped, from->number})));
+  also.ops.push_back(meta_put(name_key(new_name), codec::encode(DatabaseRecord{DatabaseKind::own, from->number})));
+  const auto renamed = meta.txn(std::move(also.compares), std::move(also.ops));
+  if (!renamed) return std::unexpected(renamed.error());
+  if (!renamed->succeeded) return changed_meanwhile();
+  return from->number;
+}
+
 }  // namespace
 
 Result<env::MetaEntry> Databases::read(std::string_view name) { return read_name(meta_, name); }
@@ -115,6 +181,7 @@ Result<NamedDatabase> Databases::find(std::string_view name, UnknownName unknown
     const auto record = read_record(*entry);
     if (!record) return std::unexpected(record.error());
     if (record->kind == DatabaseKind::dropped) return is_gone(name);
+    if (auto admits = check_admits_clients(meta_, *entry, name); !admits) return std::unexpected(admits.error());
     return NamedDatabase{std::string{name}, *record};
   }
   const DatabaseRecord is_main;
@@ -166,15 +233,8 @@ Result<void> Databases::create(std::string_view name) {
 }
 
 Result<void> Databases::drop(std::string_view name) {
-  const auto entry = read(name);
-  if (!entry) return std::unexpected(entry.error());
-  if (!entry->mod_revision) return is_gone(name);
-  const auto record = read_record(*entry);
+  const auto record = read_name_to_drop(meta_, name);
   if (!record) return std::unexpected(record.error());
-  if (record->kind == DatabaseKind::dropped) return is_gone(name);
-  if (record->kind == DatabaseKind::main) {
-    return fail(Code::refused, fmt::format("\"{}\" is the main database, which cannot be dropped", name), "drop its tables");
-  }
   const DatabaseMeta own{meta_, record->number};
   const Bytes head = own.outside(SchemaStore::version_key);
   const auto in_use = [&] { return check_unused(meta_, record->number, name); };
@@ -194,7 +254,7 @@ Result<void> Databases::drop(std::string_view name) {
   const Bytes all = own.outside({});
   const env::KeySpan numbers = GivenNumbers::span(record->number << ids_log2, (record->number + 1) << ids_log2);
   const auto dropped = meta_.txn(
-      {{name_key(name), entry->mod_revision}},
+      {{name_key(name), record->revision}},
       {meta_put(name_key(name), codec::encode(DatabaseRecord{DatabaseKind::dropped, record->number})),
        meta_erase(all, prefix_end(all)), erase_place_rules(rows_of(record->number)),
        meta_erase(size_refused_prefix + proto::meta_id(record->number)), SchemaStore::drop_span(rows_of(record->number), 0),
@@ -216,23 +276,37 @@ Result<uint64_t> find_database_number(env::Meta& meta, std::string_view name) {
 }
 
 Result<void> rename_database(env::Meta& meta, std::string_view name, std::string_view new_name) {
-  const auto from = read_name(meta, name), to = read_name(meta, new_name);
-  if (!from) return std::unexpected(from.error());
-  if (!to) return std::unexpected(to.error());
-  const auto record = from->mod_revision ? read_record(*from) : Result<DatabaseRecord>{{DatabaseKind::dropped, 0}};
-  const auto taken = to->mod_revision ? read_record(*to) : Result<DatabaseRecord>{{DatabaseKind::dropped, 0}};
-  if (!record) return std::unexpected(record.error());
-  if (!taken) return std::unexpected(taken.error());
-  if (record->kind == DatabaseKind::dropped) return is_gone(name);
-  if (record->kind == DatabaseKind::main)
-    return fail(Code::refused, fmt::format("\"{}\" is the main database, which cannot be renamed", name));
-  if (taken->kind != DatabaseKind::dropped) return fail(Code::exists, fmt::format("database \"{}\" already exists", new_name));
-  if (auto unused = check_unused(meta, record->number, name); !unused) return unused;
-  const auto renamed = meta.txn({{name_key(name), from->mod_revision}, {name_key(new_name), to->mod_revision}},
-                                {meta_put(name_key(name), codec::encode(DatabaseRecord{DatabaseKind::dropped, record->number})),
-                                 meta_put(name_key(new_name), codec::encode(*record))});
-  if (!renamed) return std::unexpected(renamed.error());
-  return renamed->succeeded ? Result<void>{} : changed_meanwhile();
+  const auto number = move_name(meta, name, new_name, {});
+  return number ? Result<void>{} : std::unexpected(number.error());
+}
+
+Result<void> rename_with_settings(env::Meta& meta, const std::string& name, const std::string& new_name,
+                                  const std::function<Result<void>(Duration)>& sleep) {
+  constexpr Duration pause = std::chrono::milliseconds{100};
+  constexpr int attempts_max = 60;  // gateways close a database three seconds after its last client has gone
+  for (int attempt = 1;; ++attempt) {
+    AlsoInMeta settings;
+    if (auto added = add_renamed_defaults(meta, name, new_name, settings); !added) return added;
+    const auto number = move_name(meta, name, new_name, std::move(settings));
+    // DB6: a gateway may have opened it between the check and the write. The rename stands, so this wait cannot fail it.
+    if (number && !check_unused(meta, *number, new_name)) (void)sleep(database_name_trust);
+    if (number) return {};
+    if (number.error().code != Code::try_again || attempt == attempts_max) return std::unexpected(number.error());
+    if (auto slept = sleep(pause); !slept) return slept;
+  }
+}
+
+Result<LeaseId> refuse_new_clients(env::Meta& meta, const std::string& name) {
+  constexpr uint64_t ttl_ms = 20'000;
+  const auto own = read_name_to_drop(meta, name);
+  auto lease = own ? meta.grant(ttl_ms) : std::unexpected(own.error());
+  if (!lease) return lease;
+  const auto marked = meta.txn({{name_key(name), own->revision}},
+                               {meta_put(name_key(name), codec::encode(GuardedRecord{DatabaseKind::own, own->number, true})),
+                                {.key = dropping_key(own->number), .value = Bytes{}, .end = {}, .lease = *lease}});
+  if (marked && marked->succeeded) return lease;
+  (void)meta.revoke(*lease);
+  return marked ? changed_meanwhile() : std::unexpected(marked.error());
 }
 
 DatabaseMeta::DatabaseMeta(env::Meta& meta, uint64_t number) : meta_{meta}, prefix_{prefix_of(number)} {}

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "codec/archive.hpp"
+#include "sql/catalog/database_defaults.hpp"
 #include "sql/catalog/schema_store.hpp"
 #include "sql/catalog/stored_access.hpp"
 #include "sql/parse/schema.hpp"
@@ -141,6 +143,26 @@ Result<void> edit_defaults(env::Meta& meta, std::span<const DefaultsEdit> edits)
 Result<void> add_defaults_writes(env::Meta& meta, std::span<const DefaultsEdit> edits, AlsoInMeta& write) {
   if (edits.empty()) return {};
   return add_changed_defaults(meta, role_of_edits(edits), std::bind_front(apply_defaults_edits, edits), write);
+}
+
+Result<void> add_renamed_defaults(env::Meta& meta, const std::string& name, const std::string& new_name, AlsoInMeta& write) {
+  const auto rename = [&](std::vector<SessionDefaults>& all) {
+    std::erase_if(all, [&](const SessionDefaults& one) { return one.database == new_name; });
+    for (SessionDefaults& one : all)
+      if (one.database == name) one.database = new_name;
+  };
+  return add_changed_defaults(meta, std::nullopt, rename, write);
+}
+
+Result<void> add_restored_defaults(env::Meta& meta, const std::vector<SessionDefaults>& saved, const std::string& name,
+                                   const Access& roles, AlsoInMeta& write) {
+  const auto fill = [&](std::vector<SessionDefaults>& all) {
+    for (const SessionDefaults& one : saved) {
+      SessionDefaults& entry = defaults_for(all, name, DefaultsRole::named(one.role, &roles));
+      for (const auto& [setting, value] : std::exchange(entry.settings, one.settings)) entry.set(setting, value);
+    }
+  };
+  return saved.empty() ? Result<void>{} : add_changed_defaults(meta, std::nullopt, fill, write);
 }
 
 Result<std::vector<env::MetaOp>> restored_defaults(env::Meta& saved, const Access& roles) {
