@@ -86,7 +86,7 @@ SqlResult<Outcome> ChangeRunner::run_stored(const BoundPlan& bound, bool check_u
   // Rows of new tables go to the store at once. That cannot be undone, and the snapshot of a WITH could not hide them.
   if (txn_.draft() != nullptr && !is_nested && stack_.frame().with == nullptr)
     if (auto placed = txn_->place_own(false); !placed) return txn_.set_lost(), errors_.of_store(placed.error());
-  if (plan.empties && *changed > 0) txn_.note_emptied(plan.table);
+  if (plan.emptied != 0 && *changed > 0) txn_.note_emptied(plan.emptied);
   const ChangeCounters::Values& counted = counters_.values();
   outcome.result = {plan.kind, plan.tag, outcome.result.rows + outcome.rows.size(), counted.changes, counted.last_insert_rowid};
   for (std::vector<Value>& row : outcome.rows) row.resize(plan.columns.size());

@@ -3,8 +3,17 @@
 #include <algorithm>
 
 #include "sql/row/index_entries.hpp"
+#include "sql/schema_text/partition_tree.hpp"
 
 namespace ddb::sql {
+
+/// Returns the table with this id, or the root of the partition that has it; nullptr: there is neither.
+static const Table* table_with_rows_of(const Schema& schema, uint64_t id) {
+  if (const auto table = schema.tables.find(id); table != schema.tables.end()) return &table->second;
+  const auto view = schema.views.find(id);
+  const auto partition = view == schema.views.end() ? std::nullopt : Partition::of(view->second);
+  return partition ? schema.find_table(partition->root) : nullptr;
+}
 
 void CurrentTransaction::open(SchemaPin pin, const env::Past& as_of, bool one_statement) {
   txn_ = std::make_unique<Transaction>(kv(), std::move(pin), as_of, settings_.isolation, settings_.lock_limits, work_.spill());
@@ -75,15 +84,15 @@ Draft& CurrentTransaction::open_draft() {
 }
 
 void CurrentTransaction::note_emptied(uint64_t table) {
-  if (work_.schema()->tables.contains(table) && !has_created(table) && std::ranges::count(emptied_, table) == 0)
+  if (table_with_rows_of(*work_.schema(), table) != nullptr && !has_created(table) && std::ranges::count(emptied_, table) == 0)
     emptied_.push_back(table);
 }
 
 void CurrentTransaction::forget_refilled() {
   const Schema& schema = *work_.schema();
   std::erase_if(emptied_, [&](uint64_t table) {
-    const auto found = schema.tables.find(table);
-    return found == schema.tables.end() || !txn_->buffer().changes_stored(row_prefix(found->second));
+    const Table* const found = table_with_rows_of(schema, table);
+    return found == nullptr || !txn_->buffer().changes_stored(row_prefix(*found));
   });
 }
 

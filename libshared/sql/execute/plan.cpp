@@ -23,6 +23,7 @@
 #include "sql/parse/upsert.hpp"
 #include "sql/read/long_conditions.hpp"
 #include "sql/schema_text/firing_triggers.hpp"
+#include "sql/schema_text/partition_tree.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/typed_table.hpp"
 #include "sql/schema_text/view_path.hpp"
@@ -33,6 +34,14 @@
 
 namespace ddb::sql {
 namespace {
+
+/// Returns the id of the partition whose condition this is; zero: it is that of none.
+uint64_t partition_selected_by(const Schema& schema, const Table& root, std::string_view where) {
+  if (!descriptor_of(root).partition_key || !has_partition_condition(where)) return 0;
+  const std::vector<Partition> all = partitions_of(schema, root.name);
+  const auto found = std::ranges::find(all, where, &Partition::condition);
+  return found == all.end() ? 0 : found->id;
+}
 
 /// They may all be nested, and SQLite's code generator recurses.
 constexpr size_t selects_max = 600;
@@ -460,7 +469,8 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
     for (size_t i = 0; i < table.columns.size(); ++i)
       if (std::ranges::any_of(*names, [&](const std::string& name) { return same_name(name, table.columns[i].name); }))
         plan.maybe_proposed.push_back(i);
-  plan.empties = head.kind == StatementKind::erase && head.dml.where.empty() && head.dml.order_limit.empty();
+  if (head.kind == StatementKind::erase && head.dml.order_limit.empty())
+    plan.emptied = head.dml.where.empty() ? table.id : partition_selected_by(*schema_, table, s.cut(head.dml.where));
   plan.one_row = head.dml.rows.size() == 1;
   const auto is_program = [&](const Trigger& trigger) { return programs_.runs(trigger); };
   plan.has_snapshot = options_.statement_snapshots && allows_snapshot(*schema_, table, events_of(head, table), is_program);

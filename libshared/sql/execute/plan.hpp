@@ -48,9 +48,7 @@ struct Plan {
   std::unique_ptr<FirstQuery> first;    // of a SELECT whose ranges can leave out all but its first rows
   Query load;                           // UPDATE, DELETE on a table: pages its rows in
   uint64_t table = 0;                   // that a change is of; zero: a view, or a temporary one
-  bool in_pieces = false;               // its rows need not be in the stage all at once
-  bool empties = false;                 // DELETE of all rows
-  bool plain_erase = false;             // DELETE in pieces: only the first one needs the stage
+  uint64_t emptied = 0;                 // the table or partition of which a DELETE takes all rows; zero: none
   Query source;                         // INSERT from a query: gives its rows, which `row_text` takes one by one
   std::string row_text;
   std::string large_text{};             // its text, if it may become a RowChange when it outgrows the stage
@@ -59,6 +57,8 @@ struct Plan {
   bool reads_own_table = false;         // and has queries that would see its rows otherwise
   bool claims = false;                  // conflicting rows are looked up first
   bool only_ignores = false;  // it leaves the rows that are in its way as they are
+  bool in_pieces = false;               // its rows need not be in the stage all at once
+  bool plain_erase = false;             // DELETE in pieces: only the first one needs the stage
   std::vector<size_t> proposed;         // of an upsert: columns_set_as_proposed()
   std::vector<size_t> maybe_proposed;   // and all that it assigns, whatever the value
   bool one_row = false;                 // INSERT of one row of VALUES
