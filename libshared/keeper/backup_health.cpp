@@ -18,7 +18,7 @@ using proto::BackupMode;
 using proto::BackupReport;
 
 /// `latest`: the moment of the last backup to any destination.
-std::optional<Problem> backup_problem(const BackupReport& report, Timestamp latest, int64_t now) {
+std::optional<Problem> backup_problem(const BackupReport& report, Timestamp latest, int64_t now, Duration age_max) {
   const auto age = [&](Timestamp time) -> Duration {
     return std::chrono::seconds{std::max<int64_t>(now - static_cast<int64_t>(time.millis() / 1000), 0)};
   };
@@ -42,6 +42,10 @@ std::optional<Problem> backup_problem(const BackupReport& report, Timestamp late
                        : fmt::format("the first backup to {} has not ended after {}", report.destination, brief_time(age(saved))),
                    remedy);
   }
+  // Backups to another destination must not hide that these have stopped. A single backup promises no second.
+  const Duration pause = std::chrono::milliseconds{report.every_ms};
+  if (report.restorable() && saved < latest && pause != Duration{} && age(saved) > std::max(age_max, pause + pause / 4))
+    return warning(fmt::format("the last backup to {} is {} old", report.destination, brief_time(age(saved))), remedy);
   if (!report.branched || age(report.branched) > backup_age_usual) return std::nullopt;
   return warning(
       fmt::format("the backups in {} began a new timeline {} ago: the cluster was copied, or has gone back to a snapshot",
@@ -61,12 +65,12 @@ std::vector<BackupReport> read_backup_reports(const std::vector<env::MetaEntry>&
   return reports;
 }
 
-std::vector<Problem> backup_problems(const std::vector<BackupReport>& reports, int64_t now) {
+std::vector<Problem> backup_problems(const std::vector<BackupReport>& reports, int64_t now, Duration age_max) {
   Timestamp latest;
   for (const BackupReport& report : reports) latest = std::max(latest, report.restorable());
   std::vector<Problem> problems;
   for (const BackupReport& report : reports) {
-    if (auto problem = backup_problem(report, latest, now)) problems.push_back(*std::move(problem));
+    if (auto problem = backup_problem(report, latest, now, age_max)) problems.push_back(*std::move(problem));
   }
   return problems;
 }

@@ -16,7 +16,9 @@ constexpr Duration backup_lag_max = std::chrono::seconds{45};
 /// Decodes the reports among these entries, the one with the latest backup first.
 std::vector<proto::BackupReport> read_backup_reports(const std::vector<env::MetaEntry>& entries);
 
-/// Returns at most one warning for each destination. `now`: Unix seconds.
-std::vector<Problem> backup_problems(const std::vector<proto::BackupReport>& reports, int64_t now);
+/// Returns at most one warning for each destination. `now`: Unix seconds. `age_max`: of the last backup to a destination that
+/// gets them again and again, unless its pauses have been longer; the caller judges the age of the latest backup of all.
+std::vector<Problem> backup_problems(const std::vector<proto::BackupReport>& reports, int64_t now,
+                                     Duration age_max = backup_age_usual);
 
 }  // namespace ddb::keeper

@@ -411,7 +411,8 @@ class Diagnosis {
 
   void backup() {
     last_backup();
-    for (const Problem& problem : backup_problems(health_.backup_reports, health_.now))
+    for (const Problem& problem :
+         backup_problems(health_.backup_reports, health_.now, limits_.backup_age.value_or(backup_age_usual)))
       warn("backup", problem.text, problem.remedy);
   }
 

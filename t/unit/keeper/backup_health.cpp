@@ -34,6 +34,20 @@ TEST_CASE("J34: a writer that has promised increments is missed within a minute"
   CHECK(backup_warnings({saved_until(100, BackupMode::once)}, 5000).empty());
 }
 
+TEST_CASE("J34: backups to one destination do not hide that those to another have stopped") {
+  constexpr uint64_t day = 86'400;
+  const auto warnings = [](uint64_t pause, uint64_t age) {
+    BackupReport other = saved_until(100, BackupMode::once);
+    other.every_ms = pause * 1000;
+    return backup_warnings({saved_until(100 + age, BackupMode::service), other}, static_cast<int64_t>(100 + age));
+  };
+  CHECK(warnings(3600, day).empty());
+  CHECK(warnings(3600, 2 * day).starts_with("the last backup to b is"));
+  CHECK(warnings(7 * day, 8 * day).empty());
+  CHECK_FALSE(warnings(7 * day, 9 * day).empty());
+  CHECK(warnings(0, 100 * day).empty());
+}
+
 TEST_CASE("J34: fresh increments hide no failure of another step") {
   for (const auto step : {&BackupReport::increment, &BackupReport::full, &BackupReport::check, &BackupReport::prune}) {
     BackupReport report = saved_until(100, BackupMode::service);
