@@ -59,7 +59,9 @@ int main(int argc, char** argv) {
   };
 
   bool quiet = false;
-  with_limits(tool.command("summary", "print one screen, the worst first; the default on a terminal")).action(summary);
+  with_limits(tool.command("summary", "print one screen, the worst first; the default on a terminal"))
+      .with_output()
+      .action(summary);
   with_limits(tool.command("check", "print a line for each problem; exit statuses as of a Nagios plugin"))
       .with_output()
       .flag("-q,--quiet", quiet, "print nothing if all is well")

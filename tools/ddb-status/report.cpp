@@ -61,6 +61,15 @@ void add_nodes(cli::Page& page, const ClusterHealth& health, bool crowded) {
 }  // namespace
 
 void print_summary(cli::Context& context, const ClusterHealth& health, const std::vector<Problem>& problems) {
+  context.exit_with(exit_status(health, problems));
+  if (cli::Output& out = context.out(); out.format_chosen()) {
+    out.columns({"name", "text", "remedy"});
+    out.row("state", title_of(health, problems), std::optional<std::string>{});
+    for (const Problem& problem : as_told(health, problems))
+      out.row(problem.severity == Severity::critical ? "critical" : "warning", problem.text, problem.remedy);
+    for (const auto& [name, text] : facts_of(health)) out.row(name, text, std::optional<std::string>{});
+    return;
+  }
   winsize size{};
   if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || size.ws_row == 0)
     size = {.ws_row = 24, .ws_col = 110, .ws_xpixel = 0, .ws_ypixel = 0};
@@ -75,7 +84,6 @@ void print_summary(cli::Context& context, const ClusterHealth& health, const std
   add_nodes(page, health, health.nodes.size() > size.ws_row / 3U);
   page.facts = facts_of(health);
   context.out().text(cli::fit(page, size.ws_row - 1U, size.ws_col));  // one line is the prompt's
-  context.exit_with(exit_status(health, problems));
 }
 
 void print_versions(cli::Context& context, const ClusterHealth& health) {
