@@ -418,10 +418,7 @@ Result<Parts> Archive::prune_timeline(const Parts& parts, Duration keep) {
     suspect->second.hint = "nothing is removed until a full backup of this release is older than --keep";
     return Parts{};
   }
-  for (const Part& part : old) {
-    if (auto removed = storage_->remove(part); !removed) return std::unexpected(removed.error());
-  }
-  if (auto removed = storage_->remove_unfinished(base.timeline, base.to); !removed) return std::unexpected(removed.error());
+  if (auto removed = remove(old, base.timeline, base.to); !removed) return std::unexpected(removed.error());
   std::ranges::reverse(old);
   return old;
 }
@@ -435,12 +432,17 @@ Result<Parts> Archive::drop() {
     return fail(Code::refused, fmt::format("timeline {} has the only backups in {}", name_of(timeline), path_),
                 "nothing was removed");
   Parts parts = parts_of(*std::move(all), timeline);
-  for (const Part& part : parts | std::views::reverse) {
-    if (auto removed = storage_->remove(part); !removed) return std::unexpected(removed.error());
-  }
-  if (auto removed = storage_->remove_unfinished(timeline, Timestamp{UINT64_MAX}); !removed)
+  if (auto removed = remove({parts.rbegin(), parts.rend()}, timeline, Timestamp{UINT64_MAX}); !removed)
     return std::unexpected(removed.error());
   return parts;
+}
+
+Result<void> Archive::remove(const Parts& newest_first, Timeline timeline, Timestamp unfinished_before) {
+  if (keeps_files_) return {};
+  for (const Part& part : newest_first) {
+    if (auto removed = storage_->remove(part); !removed) return removed;
+  }
+  return storage_->remove_unfinished(timeline, unfinished_before);
 }
 
 Result<Head> Archive::head_of_whole(const Part& part) const {

@@ -75,6 +75,8 @@ class Archive {
   /// Needs use_timeline() if there are several. The heads of all chains, oldest first: a full backup's, and those of the increments that lead on from it. Of full backups in a
   /// directory it reads no more. A damaged file there ends its chain; `trouble` hears of it, and of increments that nothing leads to.
   Result<void> survey(const std::function<Result<void>(Head& head)>& visit, const std::function<void(const Error&)>& trouble);
+  /// From now on prune() and drop() check and return the same, but remove nothing.
+  void keep_files() { keeps_files_ = true; }
   /// Removes the files that outdated() names in each timeline, once the full backup that replaces them is checked; none if that one is suspect.
   Result<Parts> prune(Duration keep);
   /// Removes all files of the timeline in use. refused: no other one has a full backup.
@@ -98,6 +100,7 @@ class Archive {
   Result<Parts> some_parts() const;
   Result<void> verify_timeline(const Parts& parts, Timestamp after);
   Result<Parts> prune_timeline(const Parts& parts, Duration keep);
+  Result<void> remove(const Parts& newest_first, Timeline timeline, Timestamp unfinished_before);
   Result<void> walk_stream(Timestamp until, const Visitor& visitor);
   Result<void> walk_increments(Chain& chain, Parts parts, Timestamp until);
   Error pass_over_base(Error why, const Parts& parts, Timestamp until);
@@ -110,6 +113,7 @@ class Archive {
   std::optional<File> stream_;
   PrivateKeys keys_;
   bool has_opaque_ = false;
+  bool keeps_files_ = false;
   std::optional<Timeline> timeline_;
   std::optional<Part> base_;  // of the last walk
   bool has_walked_ = false;

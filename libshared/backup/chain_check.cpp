@@ -36,6 +36,7 @@ Result<void> ChainCheck::begin_with(const Part& base) {
   const auto label = read_label(storage_, base);
   if (!label && label.error().detail == storage_away) return std::unexpected(label.error());
   base_ = storage_.path_of(base);
+  base_moment_ = base.to;
   suspect_ = label ? suspicion(label->head, base_) : label.error();
   if (label) recipients_ = label->recipients;
   return {};

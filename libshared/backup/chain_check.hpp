@@ -31,6 +31,8 @@ class ChainCheck {
   void trust(const Part& part) { whole_[part.name()] = part.bytes; }
   /// The last moment that a restore reaches with whole files; zero: none, or the directory is gone. Errors: of Storage.
   Result<Timestamp> last_moment(Timeline timeline);
+  /// The moment of the full backup that last_moment() began with.
+  Timestamp base_moment() const { return base_moment_; }
   /// Why the full backup that last_moment() began with may lack rows (J22); nullopt: it is not suspect.
   const std::optional<Error>& suspect() const { return suspect_; }
   /// The keys that this full backup is encrypted to, as SegmentReader::recipients().
@@ -43,6 +45,7 @@ class ChainCheck {
   Storage& storage_;
   std::map<std::string, uint64_t> whole_;  // sizes by name
   std::string base_;                       // the path of that full backup
+  Timestamp base_moment_;
   std::optional<Error> suspect_;
   std::string recipients_;
 };

@@ -68,10 +68,12 @@ Result<std::unique_ptr<gateway::OpenDatabase>> Connection::open_database(uint64_
   return database;
 }
 
-Result<void> Connection::with_session(uint64_t number, const std::function<Result<void>(sql::Session&)>& work) {
+Result<void> Connection::with_session(uint64_t number, const std::function<Result<void>(sql::Session&)>& work, bool is_strict) {
   const auto database = open_database(number);
   if (!database) return std::unexpected(database.error());
-  auto session = sql::Session::open((*database)->kv(), (*database)->catalog(), {.yield = [this] { sleep({}); }});
+  sql::SessionOptions options{.yield = [this] { sleep({}); }};
+  if (is_strict) options.is_strict = [] { return true; };
+  auto session = sql::Session::open((*database)->kv(), (*database)->catalog(), options);
   auto done = session ? work(**session) : std::unexpected(session.error());
   if (session) session->reset();
   (*database)->close();

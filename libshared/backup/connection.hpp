@@ -48,8 +48,8 @@ class Connection {
 
   /// For SQL sessions in that database; zero is the main one. The caller closes it. Errors: of env::Meta.
   Result<std::unique_ptr<gateway::OpenDatabase>> open_database(uint64_t number);
-  /// Runs `work` in a session of that database, with all rights. Errors: those of `work` and of open_database().
-  Result<void> with_session(uint64_t number, const std::function<Result<void>(sql::Session&)>& work);
+  /// Runs `work` in a session of that database, with all rights. `is_strict`: as with ddb.strict. Errors: those of `work` and of open_database().
+  Result<void> with_session(uint64_t number, const std::function<Result<void>(sql::Session&)>& work, bool is_strict = false);
   sql::CatalogOptions catalog_options();
 
   /// Tells the user what is no error.

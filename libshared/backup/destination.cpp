@@ -129,12 +129,17 @@ class StorageDestination final : public Destination {
   }
 
   Result<void> check_chain(Timestamp from) override {
-    if (storage_.is_remote() && (net::Loop::now() < next_check_ || merger_.is_merging())) return {};
+    const auto is_condemned = [&] { return ledger_.damaged() && chain_.base_moment() <= ledger_.damaged(); };
+    if (storage_.is_remote() && ((net::Loop::now() < next_check_ && !is_condemned()) || merger_.is_merging())) return {};
     const auto last = chain_.last_moment(timeline_);
     if (!last) return std::unexpected(last.error());
     next_check_ = net::Loop::now() + options_.between_checks;
     if (*last >= from) {
       if (chain_.suspect()) return fail(Code::not_found, chain_.suspect()->message);  // J22
+      if (is_condemned()) {                                                           // J42
+        merger_.clear();
+        return fail(Code::not_found, "a check has found damage in " + storage_.name());
+      }
       return check_recipients(chain_.recipients(), options_.recipients, storage_.name());
     }
     next_check_ = {};

@@ -1,5 +1,7 @@
 #include "backup/history.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -8,7 +10,11 @@
 #include "proto/meta_list.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/schema/alter_table.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/partition_tree.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::backup {
 
@@ -42,6 +48,14 @@ std::string add_key_text(const sql::ForeignKey& key) {
   return text + ") " + std::string{s.cut({parent, key.text.last})};
 }
 
+/// The same, and a key of one partition comes with the CHECK that says which rows it holds for.
+std::string key_definition(const sql::ForeignKey& key) {
+  if (key.condition.empty()) return add_key_text(key);
+  const std::string check = key.name.substr(0, key.name.size() - sql::partial_key_suffix.size());
+  return fmt::format("BEGIN; ALTER TABLE {} ADD CONSTRAINT {} {}; {}; COMMIT", sql::quote_name(key.child->name),
+                     sql::quote_name(check), sql::PartitionCheck{key.condition}.encode(), add_key_text(key));
+}
+
 /// What one schema has and the next has not.
 class Comparison {
  public:
@@ -61,7 +75,12 @@ class Comparison {
     for (const auto& [id, trigger] : was_.triggers) {
       const bool stays = std::ranges::any_of(
           is_.triggers, [&](const auto& other) { return other.first == id || sql::same_name(other.second.name, trigger.name); });
-      if (!stays && is_there(trigger.table)) add(Loss::Kind::trigger, trigger.name).definition = trigger.sql;
+      if (!stays && is_there(trigger.table) && is_there(descriptor_of(trigger).relation))
+        add(Loss::Kind::trigger, trigger.name).definition = trigger.sql;
+    }
+    for (const auto& [id, view] : was_.views) {
+      if (view.kind() == sql::ObjectKind::partition && !is_.views.contains(id) && sql::Partition::find(is_, view.name))
+        add(Loss::Kind::rows, view.name).restore = {view.name};
     }
     add_relations(with_rows);
   }
@@ -76,8 +95,38 @@ class Comparison {
     return loss;
   }
 
+  /// A partition takes its indexes and keys along, and a default partition gets them anew with each change of its siblings.
+  bool has_changed_partitions(const sql::Table& was, const sql::Table& is) const {
+    return descriptor_of(was).partition_key &&
+           !std::ranges::equal(sql::partitions_of(was_, was.name), sql::partitions_of(is_, is.name), {}, &sql::Partition::id,
+                               &sql::Partition::id);
+  }
+
+  /// These also go with a function or a sequence that they use. A CHECK that went with its column cannot return.
+  void compare_expressions(const sql::Table& was, const sql::Table& is) {
+    const std::string alter = "ALTER TABLE " + sql::quote_name(is.name);
+    const sql::ParsedStatement s = sql::parse_statement(was.sql);
+    const sql::TableDescriptor &before = descriptor_of(was), &after = descriptor_of(is);
+    for (size_t i = 0; i < std::min(was.columns.size(), before.columns.size()); ++i) {
+      const sql::Column* const now = is.column(was.columns[i].id);
+      if (now == nullptr || !now->default_sql.empty() || before.columns[i].default_value.empty()) continue;
+      add(Loss::Kind::default_value, was.name + "." + was.columns[i].name).definition = fmt::format(
+          "{} ALTER COLUMN {} SET DEFAULT {}", alter, sql::quote_name(now->name), s.cut(before.columns[i].default_value));
+    }
+    if (after.checks.size() >= before.checks.size() || is.columns.size() < was.columns.size()) return;
+    const auto names = sql::named_constraints(was, {});
+    for (size_t i = 0; i < before.checks.size(); ++i) {
+      const auto& check = before.checks[i];
+      if (check.serves_partitions || std::ranges::count(after.checks, check.sql, &sql::TableDescriptor::Check::sql) > 0) continue;
+      add(Loss::Kind::check, names[i].name).definition =
+          fmt::format("{} ADD CONSTRAINT {} {}", alter, sql::quote_name(names[i].name), check.sql);
+    }
+  }
+
   void compare(const sql::Table& was, const sql::Table& is) {
     if (was == is) return;
+    if (was.sql != is.sql) compare_expressions(was, is);
+    const bool skips_partitions = has_changed_partitions(was, is);
     for (const sql::Column& column : was.columns) {
       if (is.column(column.id) == nullptr) add(Loss::Kind::column, was.name + "." + column.name).restore = {was.name};
     }
@@ -86,16 +135,20 @@ class Comparison {
       const auto namesake = std::ranges::find(is.indexes, index.name, &sql::Index::name);  // a copy of the rows has new ids
       const sql::Index* const now = was.rows != is.rows && namesake != is.indexes.end() ? &*namesake : is.index(index.id);
       const bool goes = index.state == sql::IndexState::public_ && (now == nullptr || now->state != sql::IndexState::public_);
+      if (skips_partitions && sql::has_partition_condition(index.where)) continue;
       if (goes && !index.sql.empty()) add(Loss::Kind::index, index.name).definition = index.sql;
     }
     const auto kept = sql::foreign_keys(is_, is);
     for (const sql::ForeignKey& key : sql::foreign_keys(was_, was)) {
       const auto is_same = [&](const sql::ForeignKey& other) {
-        return std::ranges::equal(key.child_columns, other.child_columns,
+        const bool are_partial = !key.condition.empty() && !other.condition.empty();
+        return (!are_partial || key.name == other.name) &&
+               std::ranges::equal(key.child_columns, other.child_columns,
                                   [&](size_t a, size_t b) { return was.columns[a].id == is.columns[b].id; });
       };
+      if (skips_partitions && (!key.condition.empty() || key.name.ends_with(sql::shared_key_suffix))) continue;
       if (std::ranges::none_of(kept, is_same))
-        add(Loss::Kind::foreign_key, was.name + " to " + key.parent_name).definition = add_key_text(key);
+        add(Loss::Kind::foreign_key, was.name + " to " + key.parent_name).definition = key_definition(key);
     }
   }
 
@@ -111,7 +164,9 @@ class Comparison {
     std::erase_if(loss.objects, [&](const std::string& name) { return std::ranges::count(owned, name) > 0; });
     loss.kind = loss.objects.empty() ? Loss::Kind::view : Loss::Kind::table;
     for (const auto& [id, view] : was_.objects()) {
-      if (!is_.objects().contains(id) && !is_there(view.name)) loss.objects.push_back(view.name);
+      if (is_.objects().contains(id) || is_there(view.name)) continue;
+      loss.objects.push_back(view.name);
+      if (view.kind() == sql::ObjectKind::partition) loss.kind = Loss::Kind::table;
     }
     if (loss.objects.empty()) return;
     loss.restore = loss.objects;
@@ -162,7 +217,8 @@ Result<void> History::compare_ends(const Head& head, const std::set<uint64_t>& d
   auto names = replay_.database_names();
   for (const uint64_t number : databases) {
     if (number != 0 && !names.contains(number)) continue;
-    const Loss blank{.kind = Loss::Kind::database, .before = spans_.back().to, .after = head.to, .database = names[number]};
+    const Loss blank{
+        .kind = Loss::Kind::database, .before = spans_.back().to, .after = head.to, .database = names[number], .number = number};
     const auto was = schema(number);
     if (!was) return std::unexpected(was.error());
     const auto is = end.schema(number);
@@ -188,8 +244,11 @@ Result<void> History::follow(const sql::JournalRecord& record) {
     if (!op.value && proto::key_in_database(op.key) == proto::schema_head_key) closed_[number] = entry.at;
     if (!op.end.empty() && number != 0 && proto::key_in_database(op.key) == op.key) {
       const Timestamp at = closed_.try_emplace(number, entry.at).first->second;
-      losses_.push_back(
-          {.kind = Loss::Kind::database, .before = at.prev(), .after = at, .database = replay_.database_names()[number]});
+      losses_.push_back({.kind = Loss::Kind::database,
+                         .before = at.prev(),
+                         .after = at,
+                         .database = replay_.database_names()[number],
+                         .number = number});
     }
     if (before.contains(number) || !takes_away(op)) continue;
     const auto was = schema(number);
@@ -201,7 +260,8 @@ Result<void> History::follow(const sql::JournalRecord& record) {
   for (const auto& [number, was] : before) {
     const auto is = schema(number);
     if (!is) return std::unexpected(is.error());
-    const Loss blank{.before = entry.at.prev(), .after = entry.at, .database = replay_.database_names()[number]};
+    const Loss blank{
+        .before = entry.at.prev(), .after = entry.at, .database = replay_.database_names()[number], .number = number};
     Comparison{was, **is, blank, losses_}.run(record.with_rows);
   }
   return {};
@@ -211,10 +271,12 @@ Result<void> History::note_emptied(const proto::JournalEntry& entry) {
   const uint64_t number = entry.emptied.front() >> proto::object_ids_log2;
   const auto now = schema(number);
   if (!now) return std::unexpected(now.error());
-  Loss loss{.kind = Loss::Kind::rows, .before = entry.at.prev(), .after = entry.at};
+  Loss loss{.kind = Loss::Kind::rows, .before = entry.at.prev(), .after = entry.at, .number = number};
   if (number != 0) loss.database = replay_.database_names()[number];
   for (const uint64_t id : entry.emptied) {
     if (const auto table = (*now)->tables.find(id); table != (*now)->tables.end()) loss.objects.push_back(table->second.name);
+    if (const auto partition = (*now)->views.find(id); partition != (*now)->views.end())
+      loss.objects.push_back(partition->second.name);
   }
   if (loss.objects.empty()) return {};
   loss.restore = loss.objects;
@@ -225,10 +287,17 @@ Result<void> History::note_emptied(const proto::JournalEntry& entry) {
 
 Result<std::vector<Loss>> History::losses() {
   std::map<std::string, uint64_t> numbers{{"", 0}};
-  for (const auto& [number, name] : replay_.database_names()) numbers[name] = number;
+  std::map<uint64_t, std::string> last_names = replay_.database_names();
+  for (const auto& [number, name] : last_names) numbers[name] = number;
+  for (const Loss& loss : losses_)
+    if (loss.kind == Loss::Kind::database) last_names.try_emplace(loss.number, loss.database);
   std::vector<Loss> losses = losses_;
   for (Loss& loss : losses) {
-    const auto number = numbers.find(loss.database);
+    // Another database may have the old name now.
+    const auto last_name = last_names.find(loss.number);
+    if (loss.kind != Loss::Kind::database && last_name != last_names.end() && last_name->second != loss.database)
+      loss.renamed = last_name->second;
+    const auto number = numbers.find(loss.renamed.empty() ? loss.database : loss.renamed);
     if (number == numbers.end()) continue;
     const auto last = schema(number->second);
     if (!last) return std::unexpected(last.error());

@@ -18,7 +18,19 @@ struct RestorableSpan {
 
 /// Something that a change took away.
 struct Loss {
-  enum class Kind : uint8_t { database, table, view, replaced_table, rows, column, foreign_key, index, trigger };
+  enum class Kind : uint8_t {
+    database,
+    table,
+    view,
+    replaced_table,
+    rows,
+    column,
+    foreign_key,
+    index,
+    trigger,
+    check,
+    default_value
+  };
 
   Kind kind = Kind::table;
   Timestamp before{};                  // the last moment that is known to have it
@@ -27,7 +39,9 @@ struct Loss {
   std::vector<std::string> objects{};  // as people name them
   std::vector<std::string> restore{};  // the tables and views whose restore brings it back
   bool merges = false;                 // some of these names, or the database's, are in use at the end of the backups
-  std::string definition{};            // of a foreign key, index or trigger: the statement that makes it again
+  std::string definition{};            // of what has no rows of its own: the statement that makes it again
+  uint64_t number = 0;                 // of the database
+  std::string renamed{};               // the last name of the database, if that is another one
 };
 
 /// Follows the heads of backups, oldest first. Errors: bad_data and refused, as sql::SchemaStore::load().

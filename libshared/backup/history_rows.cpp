@@ -45,16 +45,22 @@ std::string_view event_of(Loss::Kind kind) {
     case Loss::Kind::foreign_key: return "drop foreign key";
     case Loss::Kind::index: return "drop index";
     case Loss::Kind::trigger: return "drop trigger";
+    case Loss::Kind::check: return "drop check";
+    case Loss::Kind::default_value: return "drop default";
   }
   return {};
 }
 
 std::string undo_command(const Loss& loss, const std::vector<std::string>& source) {
   const std::string database = loss.database.empty() ? "" : with_value("--database", "--database", loss.database);
-  if (!loss.definition.empty()) return fmt::format("ddb-route{} -c {}", database, shell_word(sql::on_one_line(loss.definition)));
+  if (!loss.definition.empty())
+    return fmt::format("ddb-route{} -c {}",
+                       loss.renamed.empty() ? database : with_value("--database", "--database", loss.renamed),
+                       shell_word(sql::on_one_line(loss.definition)));
   std::string command = "ddb-backup restore";
   for (const std::string& word : source) command += " " + shell_word(word);
   command += fmt::format(" --to {}{}", loss.before.value, database);
+  if (!loss.renamed.empty()) command += with_value("--into", "--into", loss.renamed);
   for (const std::string& name : loss.restore) command += with_value("-t", "--table", name);
   if (!loss.merges) return command;
   // What has another definition now can only come back beside it.

@@ -156,6 +156,16 @@ Result<void> Ledger::begin(Timestamp moment) {
   });
 }
 
+Result<bool> Ledger::note_damage(Timeline timeline, Timestamp base) {
+  const auto stored = stored_.update([&](ChainRecord& record) -> Result<void> {
+    if (record.timeline != timeline || !record.announced) return fail(Code::not_found, "the cluster writes another timeline");
+    record.damaged = std::max(record.damaged, base);
+    return {};
+  });
+  if (!stored && stored.error().code != Code::not_found) return std::unexpected(stored.error());
+  return stored.has_value();
+}
+
 TimeSpans Ledger::ends_within(Timestamp from, Timestamp to) const {
   TimeSpans within;
   for (const Timestamp end : seen_.ends) {

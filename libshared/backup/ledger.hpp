@@ -41,6 +41,10 @@ class Ledger {
   std::vector<TimeSpan> ends_within(Timestamp from, Timestamp to) const;
   /// Notes a file just before it is published. chain_changed: it must not be, for somebody else has continued the timeline.
   Result<void> announce(const Part& part, Revision revision);
+  /// ChainRecord::damaged, as of the last enter() or begin().
+  Timestamp damaged() const { return seen_.damaged; }
+  /// J42: condemns the chain of this full backup. False: the cluster writes no such timeline to this destination.
+  Result<bool> note_damage(Timeline timeline, Timestamp base);
 
  private:
   Result<Findings> inspect_once();

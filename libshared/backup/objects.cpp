@@ -6,6 +6,7 @@
 #include <memory>
 #include <set>
 
+#include "backup/rights.hpp"
 #include "sql/execute/restore.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/head.hpp"
@@ -14,6 +15,7 @@
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/partition_tree.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -95,9 +97,20 @@ class Closure {
   /// Its triggers, the query of a materialized view, and partitions.
   void add_parts_of(const std::string& name) {
     for (const sql::Trigger* trigger : saved_.triggers_of(name)) add(*trigger);
-    for (const auto& [view, partition] : sql::objects_of<sql::PartitionDescriptor>(saved_))
-      if (sql::same_name(partition.root, name)) need(view);
+    for (const sql::Partition& below : sql::partitions_of(saved_, name)) {
+      chosen_.needed.insert(below.id);
+      add(saved_.views.at(below.id));
+      for (const sql::Trigger* trigger : sql::triggers_on(saved_, below.name)) add(*trigger);
+    }
     need(name + std::string{sql::materialized_query_suffix});
+  }
+
+  /// The root stores the rows, constraints, indexes and triggers of a partition.
+  void add_root_of(const sql::Partition& partition) {
+    const sql::Table& root = *saved_.find_table(partition.root);
+    chosen_.needed.insert(root.id);
+    add(root);
+    for (const sql::Trigger* trigger : sql::triggers_on(saved_, partition.name)) add(*trigger);
   }
 
   const sql::Schema& schema() const { return chosen_.schema; }
@@ -105,17 +118,10 @@ class Closure {
   ChosenObjects take(const std::vector<uint64_t>& named) && {
     for (const uint64_t id : named) chosen_.needed.erase(id);
     if (!saved_.access) return std::move(chosen_);
-    const auto is_other = [&](uint64_t id) {
-      return !chosen_.schema.tables.contains(id) && !chosen_.schema.objects().contains(id);
+    const auto is_chosen = [&](uint64_t id) {
+      return chosen_.schema.tables.contains(id) || chosen_.schema.objects().contains(id);
     };
-    sql::Access access{.grants = saved_.access->grants, .owners = saved_.access->owners, .audited = saved_.access->audited};
-    std::erase_if(access.grants, [&](const sql::Grant& grant) { return is_other(grant.object); });
-    std::erase_if(access.owners, [&](const sql::Owner& owner) { return is_other(owner.object); });
-    std::erase_if(access.audited, is_other);
-    std::ranges::remove_copy_if(saved_.access->invoker_views, std::back_inserter(access.invoker_views), is_other);
-    std::ranges::remove_copy_if(saved_.access->revocations, std::back_inserter(access.revocations), is_other,
-                                &sql::Revocation::object);
-    chosen_.schema.access = std::make_shared<const sql::Access>(std::move(access));
+    chosen_.schema.access = std::make_shared<const sql::Access>(rights_on(*saved_.access, is_chosen));
     return std::move(chosen_);
   }
 
@@ -198,7 +204,8 @@ class Closure {
   }
 
   void need(const sql::SchemaObject& view) {
-    if (chosen_.schema.objects().contains(view.id)) return;
+    // To its users a partition is a table, and no table comes unless it is named.
+    if (view.kind() == sql::ObjectKind::partition || chosen_.schema.objects().contains(view.id)) return;
     chosen_.needed.insert(view.id);
     add(view);
     add_parts_of(view.name);
@@ -227,6 +234,30 @@ Result<void> add_policies(const sql::Schema& saved, const sql::Table& table, con
   return {};
 }
 
+/// J41. Sorts the chosen partitions of one root into those that the database has, and those that have to return to it.
+Result<void> fit_partitions(const ChosenObjects& chosen, const sql::Table& root, const sql::Schema& present,
+                            FittedObjects& fitted) {
+  const std::vector<sql::Partition> now = sql::partitions_of(present, root.name);
+  const bool is_root_there = present.find_table(root.name) != nullptr, is_root_named = !chosen.needed.contains(root.id);
+  for (const sql::Partition& partition : sql::partitions_of(chosen.schema, root.name)) {
+    const bool is_named = !chosen.needed.contains(partition.id);
+    const bool is_in_use = present.find_object(partition.name) != nullptr || present.find_table(partition.name) != nullptr;
+    if (!is_root_there && !is_root_named)
+      return fail(Code::refused, fmt::format("partition {} cannot return without table {}", partition.name, root.name),
+                  "name that with --table");
+    if (is_in_use && (is_named || !is_root_there) && !sql::same_name(sql::root_of(present, partition.name), root.name))
+      return fail(Code::exists, fmt::format("{} exists, and is no partition of table {}", partition.name, root.name),
+                  "rename it first, or restore the partitioned table with --as");
+    if (!is_root_there) continue;
+    if (is_named && !is_root_named) fitted.wanted_rows[root.id].push_back(partition.condition);
+    const bool is_renamed = !is_named && std::ranges::count(now, partition.condition, &sql::Partition::condition) > 0;
+    if (!is_in_use && !is_renamed) fitted.partitions.push_back(partition.name);
+    std::erase_if(fitted.fresh.triggers, [&](const auto& entry) { return sql::same_name(entry.second.table, partition.name); });
+    fitted.fresh.erase(partition.id);
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<ChosenObjects> choose_objects(const sql::Schema& saved, const std::vector<std::string>& names, const std::string& as,
@@ -239,15 +270,21 @@ Result<ChosenObjects> choose_objects(const sql::Schema& saved, const std::vector
     if (table == nullptr && view == nullptr)
       return fail(Code::not_found, fmt::format("the backup has no table {} at {}", name, when),
                   "name a moment at which it existed, with --to; ddb-backup history shows when it was dropped");
-    if (table != nullptr && is_migrated(saved, *table))
+    const auto partition = sql::Partition::find(saved, name);
+    if (const sql::Table* const rows = partition ? saved.find_table(partition->root) : table;
+        rows != nullptr && is_migrated(saved, *rows))
       return fail(Code::refused, fmt::format("table {} was being migrated at {}", name, when),
                   "name another moment, or restore everything");
     named.push_back(table != nullptr ? table->id : view->id);
     if (as.empty()) {
       table != nullptr ? closure.add(*table) : closure.add(*view);
       closure.add_parts_of(name);
+      if (partition) closure.add_root_of(*partition);
       continue;
     }
+    if (partition)
+      return fail(Code::usage, name + " is a partition, and cannot get another name",
+                  "leave --as out, or name table " + partition->root);
     if (table == nullptr) return fail(Code::usage, name + " is a view, and cannot get another name", "leave --as out");
     const auto renamed = renamed_table(saved, *table, as);
     if (!renamed) return std::unexpected(renamed.error());
@@ -268,6 +305,8 @@ Result<FittedObjects> fit_objects(const ChosenObjects& chosen, const sql::Schema
     return {};
   };
   for (const auto& [id, table] : chosen.schema.tables) {
+    const auto sorted = descriptor_of(table).partition_key ? fit_partitions(chosen, table, present, fitted) : Result<void>{};
+    if (!sorted) return std::unexpected(sorted.error());
     const sql::Table* const there = present.find_table(table.name);
     if (there == nullptr) continue;
     if (auto left = leave_out(id, table.name); !left) return std::unexpected(left.error());

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
@@ -18,7 +19,8 @@ struct ChosenObjects {
   /// The objects with their triggers; its Access has only their owners and grants.
   sql::Schema schema;
   /// Those that were not named, but that named ones need: sequences, and the views that stand for PostgreSQL's types, functions,
-  /// schemas and partitions. They are restored only where the database has nothing of their name.
+  /// schemas and partitions. They are restored only where the database has nothing of their name. So is the root of a named
+  /// partition, which the database must have.
   std::set<uint64_t> needed;
 };
 
@@ -34,9 +36,12 @@ Result<ChosenObjects> choose_objects(const sql::Schema& saved, const std::vector
 struct FittedObjects {
   sql::Schema fresh;                                    // what the database lacks
   std::vector<std::pair<sql::Table, sql::Table>> kept;  // tables and sequences that it has: as saved, and as they are there
+  std::vector<std::string> partitions{};                // that kept roots lack, parents first; they are not in `fresh`
+  /// By the saved id of a kept root that was not named: the saved conditions of its partitions that were.
+  std::map<uint64_t, std::vector<std::string>> wanted_rows{};
 };
 
-/// `merges`: named objects may be there already. Errors: exists.
+/// `merges`: named objects may be there already. Errors: exists; refused: a named partition has no root there, or is none any more.
 Result<FittedObjects> fit_objects(const ChosenObjects& chosen, const sql::Schema& present, bool merges);
 
 }  // namespace ddb::backup

@@ -8,9 +8,11 @@
 #include <string>
 
 #include "codec/group_key.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/row_decoder.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
 #include "sql/session.hpp"
 #include "sql/write/typed_values.hpp"
 
@@ -27,12 +29,14 @@ class NoRows final : public sql::RowSink {
 /// One table's rows of the backup, in a temporary table: by their stored key, with the rowid and a column for each of the table's.
 class SavedRows {
  public:
-  explicit SavedRows(const TablePair& tables)
+  /// `conditions`: only the rows that meet one of them are inserted; empty: all.
+  SavedRows(const TablePair& tables, std::vector<std::string> conditions)
       : saved_{tables.first},
         present_{tables.second},
         prefix_{sql::row_prefix(saved_)},
         decoder_{saved_},
-        name_{fmt::format("temp.ddb_saved_{}", saved_.id)} {}
+        name_{fmt::format("temp.ddb_saved_{}", saved_.id)},
+        conditions_{std::move(conditions)} {}
 
   bool has(BytesView key) const { return key.starts_with(prefix_); }
 
@@ -42,10 +46,28 @@ class SavedRows {
     return fmt::format("CREATE TABLE {} (key BLOB PRIMARY KEY, id{})", name_, columns);
   }
 
+  /// Statements that leave only the wanted rows. A condition needs the names, affinities and collations of the saved columns.
+  std::vector<std::string> selection_texts() const {
+    if (conditions_.empty()) return {};
+    const std::string typed = name_ + "_typed", key = sql::quote_name(saved_.name + " saved key");
+    std::string values;
+    for (size_t i = 0; i < saved_.columns.size(); ++i) values += fmt::format("c{}, ", i);
+    std::vector texts{fmt::format("CREATE TABLE {} ({}, {})", typed, sql::declared_columns(saved_), key),
+                      fmt::format("INSERT INTO {} SELECT {}key FROM {}", typed, values, name_)};
+    for (const std::string& condition : conditions_) texts.push_back(fmt::format("DELETE FROM {} WHERE {}", typed, condition));
+    texts.push_back(fmt::format("DELETE FROM {} WHERE key IN (SELECT {} FROM {})", name_, key, typed));
+    return texts;
+  }
+
+  /// Of a row, with a key for each index.
+  uint64_t mean_bytes() const { return bytes_ / std::max<uint64_t>(records_, 1); }
+
   Result<void> take(sql::Session& session, const Record& record) {
     std::vector<sql::Parameter> values{{{}, codec::Blob{record.key}}};
     std::string text = fmt::format("DELETE FROM {} WHERE key = ?", name_);
     if (record.value) {
+      ++records_;
+      bytes_ += record.value->size() + record.key.size() * (1 + saved_.indexes.size());
       auto row = decoder_.decode(record.key, *record.value);
       if (!row) return std::unexpected(row.error());
       values.push_back({{}, row->rowid});
@@ -66,6 +88,9 @@ class SavedRows {
       names.push_back(rowid);
       values.emplace_back("s.id");
       conditions.push_back(fmt::format("t.{} = s.id", rowid));
+    } else if (saved_.has_rowid() && present_.has_rowid() && present_.rowid_alias == 0 && !rowid.empty()) {
+      names.push_back(rowid);  // a row that has got another key since may have it
+      values.push_back(fmt::format("iif(s.id IN (SELECT {} FROM main.{}), NULL, s.id)", rowid, sql::quote_name(present_.name)));
     }
     for (size_t i = 0; i < saved_.columns.size(); ++i) {
       if (present_.find_column(saved_.columns[i].name)->generated != sql::Generated::no) continue;
@@ -90,6 +115,9 @@ class SavedRows {
   const Bytes prefix_;
   sql::RowDecoder decoder_;
   const std::string name_;
+  const std::vector<std::string> conditions_;
+  uint64_t records_ = 0;
+  uint64_t bytes_ = 0;
 };
 
 std::vector<std::string> key_names(const sql::Table& table) {
@@ -100,8 +128,11 @@ std::vector<std::string> key_names(const sql::Table& table) {
 
 class Refill {
  public:
-  Refill(sql::Session& session, const std::vector<TablePair>& tables) : session_{session}, tables_{tables} {
-    for (const TablePair& pair : tables) saved_.emplace_back(pair);
+  Refill(sql::Session& session, const RefillJob& job) : session_{session}, job_{job} {
+    for (const TablePair& pair : job.tables) {
+      const auto wanted = job.wanted_rows.find(pair.first.id);
+      saved_.emplace_back(pair, wanted == job.wanted_rows.end() ? std::vector<std::string>{} : wanted->second);
+    }
   }
 
   Result<void> read(Archive& archive, Timestamp at, const std::function<void()>& yield) {
@@ -123,27 +154,39 @@ class Refill {
 
   Result<uint64_t> insert() {
     if (auto set = session_.mind(true, false); !set) return std::unexpected(set.error());
-    std::vector<std::string> statements{"BEGIN", "PRAGMA defer_foreign_keys = ON"};
-    const size_t first = statements.size();
-    for (const SavedRows& rows : saved_) statements.push_back(rows.insert_text());
+    auto done = Result<void>{};
+    for (auto rows = saved_.begin(); done && rows != saved_.end(); ++rows) done = run_all(rows->selection_texts());
+    if (done) done = run_all({"BEGIN", "PRAGMA defer_foreign_keys = ON"});
+    if (done) done = job_.prepare(session_);
+    if (!done) return std::unexpected(done.error());
+    uint64_t count = 0, bytes = 0;
+    for (const SavedRows& rows : saved_) {
+      const auto changes = run(rows.insert_text());
+      if (!changes) return changes;
+      count += *changes;
+      bytes += *changes * rows.mean_bytes();
+    }
+    if (count > 0) job_.before_commit(bytes);
+    std::vector<std::string> statements;
     add_rebuilds(statements);
     statements.emplace_back("COMMIT");
-    uint64_t count = 0;
-    for (size_t i = 0; i < statements.size(); ++i) {
-      const auto changes = run(statements[i]);
-      if (!changes) return changes;
-      if (i >= first && i < first + saved_.size()) count += *changes;
-    }
-    return count;
+    done = run_all(statements);
+    return done ? Result<uint64_t>{count} : std::unexpected(done.error());
   }
 
  private:
+  Result<void> run_all(const std::vector<std::string>& statements) {
+    for (const std::string& statement : statements)
+      if (const auto done = run(statement); !done) return std::unexpected(done.error());
+    return {};
+  }
+
   /// Triggers keep the index of a full-text table whose documents are in another table, and none fires.
   void add_rebuilds(std::vector<std::string>& statements) const {
     const auto schema = session_.present_schema();
     for (const auto& [id, table] : schema->tables) {
       const auto is_content = [&](const TablePair& pair) { return sql::same_name(pair.second.name, table.text->content_table); };
-      if (table.text && table.text->content == sql::Content::external && std::ranges::any_of(tables_, is_content))
+      if (table.text && table.text->content == sql::Content::external && std::ranges::any_of(job_.tables, is_content))
         statements.push_back(fmt::format("INSERT INTO {0} ({0}) VALUES ('rebuild')", sql::quote_name(table.name)));
     }
   }
@@ -161,7 +204,7 @@ class Refill {
   }
 
   sql::Session& session_;
-  const std::vector<TablePair>& tables_;
+  const RefillJob& job_;
   std::list<SavedRows> saved_;
 };
 
@@ -187,15 +230,19 @@ Result<void> check_refill(const TablePair& tables) {
   return {};
 }
 
-Result<uint64_t> refill(Connection& connection, Archive& archive, Timestamp at, uint64_t database,
-                        const std::vector<TablePair>& tables) {
+Result<uint64_t> refill(Connection& connection, Archive& archive, Timestamp at, const RefillJob& job) {
   Result<uint64_t> count;
-  const auto done = connection.with_session(database, [&](sql::Session& session) {
-    Refill refill{session, tables};
+  // The key of a strict client has not advanced its sequence, and must not do so now.
+  const bool is_strict = std::ranges::any_of(job.tables, [](const TablePair& tables) {
+    return sql::has_key_sequence(tables.second) && sql::key_sequence_of(tables.second).is_strict;
+  });
+  const auto work = [&](sql::Session& session) {
+    Refill refill{session, job};
     auto read = refill.read(archive, at, [&] { connection.sleep({}); });
     if (read) count = refill.insert();
     return read;
-  });
+  };
+  const auto done = connection.with_session(job.database, work, is_strict);
   return done ? count : std::unexpected(done.error());
 }
 

@@ -2,6 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -17,10 +20,19 @@ using TablePair = std::pair<sql::Table, sql::Table>;
 /// refused: the present table cannot take the saved one's rows as they are.
 Result<void> check_refill(const TablePair& tables);
 
+struct RefillJob {
+  uint64_t database = 0;  // the cluster's number of it
+  std::vector<TablePair> tables;
+  std::map<uint64_t, std::vector<std::string>> wanted_rows;  // as FittedObjects's
+  /// Runs first in the transaction, and may define what the rows need.
+  std::function<Result<void>(sql::Session&)> prepare;
+  /// Is told about how many bytes the commit is going to add.
+  std::function<void(uint64_t bytes)> before_commit;
+};
+
 /// Inserts, in one transaction, each row of the moment `at` whose key its table does not have; returns their number. No other row changes,
-/// and no trigger fires. The rows wait in temporary tables. `database`: the cluster's number of it.
+/// and no trigger fires. The rows wait in temporary tables.
 /// Errors: those of the archive and of the cluster; those of constraints.
-Result<uint64_t> refill(Connection& connection, Archive& archive, Timestamp at, uint64_t database,
-                        const std::vector<TablePair>& tables);
+Result<uint64_t> refill(Connection& connection, Archive& archive, Timestamp at, const RefillJob& job);
 
 }  // namespace ddb::backup

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <utility>
 
 #include "backup/hold.hpp"
 
@@ -32,9 +33,9 @@ void Reporter::change(const std::function<void(BackupReport& report, Timestamp n
     is_new = !report.began;
     if (is_new) report = {.destination = destination_, .began = *now};
     if (mode_) {
-      report.mode = *mode_;
-      report.every_ms = every_ms_;
-      if (mode_ != BackupMode::service) report.check = report.prune = {};
+      // Nobody repeats the steps of a service that has ended.
+      if (report.mode == BackupMode::service && mode_ != BackupMode::service) report.check = report.prune = {};
+      if (std::exchange(report.mode, *mode_) != BackupMode::once || mode_ != BackupMode::once) report.every_ms = every_ms_;
     }
     edit(report, *now);
     return {};
@@ -53,7 +54,11 @@ void Reporter::expect(BackupMode mode, Duration every) {
 
 void Reporter::succeeded(Step step, Timestamp moment) {
   change([&](BackupReport& report, Timestamp now) {
+    if (const Timestamp before = report.restorable(); report.mode == BackupMode::once && before && moment > before)
+      report.every_ms = std::max(report.every_ms, moment.millis() - before.millis());
     report.*step = {.succeeded = moment ? moment : now};
+    // J42: the damage is in an older chain now. A service checks its new one itself.
+    if (step == &BackupReport::full && report.mode != BackupMode::service) report.check = {};
     // A full backup has what a single increment has missed.
     if (report.mode == BackupMode::once && report.increment.failed < report.full.succeeded)
       report.increment = {.succeeded = report.increment.succeeded};
@@ -64,6 +69,13 @@ void Reporter::failed(Step step, const Error& error) {
   change([&](BackupReport& report, Timestamp now) {
     (report.*step).failed = now;
     (report.*step).error = error.message.substr(0, reported_error_bytes_max);
+  });
+}
+
+void Reporter::found_damage(Timestamp base, const Error& error) {
+  change([&](BackupReport& report, Timestamp now) {
+    if (report.full.succeeded <= base)
+      report.check = {report.check.succeeded, now, error.message.substr(0, reported_error_bytes_max)};
   });
 }
 

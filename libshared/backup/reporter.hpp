@@ -23,6 +23,8 @@ class Reporter {
   /// `moment` zero: now.
   void succeeded(Step step, Timestamp moment = {});
   void failed(Step step, const Error& error);
+  /// J42: a check of the chain that begins with this full backup has failed. The next full backup ends the warning.
+  void found_damage(Timestamp base, const Error& error);
   /// J18: nothing after this moment can be restored.
   void lost_after(Timestamp moment);
   /// J31: the cluster has found files of another history.

@@ -16,9 +16,11 @@
 #include "backup/gathered_txn.hpp"
 #include "backup/loader.hpp"
 #include "backup/objects.hpp"
+#include "backup/partition_return.hpp"
 #include "backup/refill.hpp"
 #include "backup/renumbering.hpp"
 #include "backup/rights.hpp"
+#include "backup/size_watch.hpp"
 #include "base/brief.hpp"
 #include "cli/progress.hpp"
 #include "codec/archive.hpp"
@@ -26,6 +28,7 @@
 #include "codec/database_keys.hpp"
 #include "policy/place_rules.hpp"
 #include "proto/meta_list.hpp"
+#include "sql/catalog/database_defaults.hpp"
 #include "sql/catalog/databases.hpp"
 #include "sql/catalog/drafts.hpp"
 #include "sql/catalog/regrouper.hpp"
@@ -128,6 +131,8 @@ Result<sql::Access> read_roles(env::Meta& meta) {
   if (!access) return std::unexpected(access.error());
   return *access ? **access : sql::Access{};
 }
+
+uint64_t size_limit_in(const sql::Schema& schema) { return schema.access ? schema.access->size_limit : 0; }
 
 /// Equal for restores that load the same keys from the same full backup, for the same names.
 uint64_t job_of(const Selected& selected) {
@@ -323,7 +328,38 @@ class Restorer {
     Markers markers{scope_ == Scope::everything, selected_.cluster == connection_.cluster()};
     for (const Target& target : targets_) markers.add_database(target.saved.number, target.number);
     Loader loader{connection_, how_, checkpoints_, lock_.lease()};
-    return loader.run(keys, selected_, [this](BytesView saved) { return key_of(saved); }, markers);
+    auto size = watch_size();
+    if (!size) return std::unexpected(size.error());
+    const auto walk = [&](const KeySource::Visit& visit, const KeySource::Pause& pause) {
+      const auto count = [&](Record& record, bool is_first) {
+        if (size->is_counting() && record.value && key_of(record.key)) size->add(record.key.size() + record.value->size());
+        return visit(record, is_first);
+      };
+      return keys.walk(count, pause);
+    };
+    return loader.run({keys.name, walk}, selected_, [this](BytesView saved) { return key_of(saved); }, markers);
+  }
+
+  /// A whole cluster returns as it was, so its limits are not watched.
+  Result<SizeWatch> watch_size() {
+    if (scope_ == Scope::everything) return SizeWatch{connection_, 0, {}, 0};
+    Target& target = targets_.front();
+    const auto present = target.drafts.settled();
+    if (!present) return std::unexpected(present.error());
+    const uint64_t saved = size_limit_in(target.saved.schema);
+    return SizeWatch{connection_, target.number, target.saved.name, saved != 0 ? saved : size_limit_in(present->schema)};
+  }
+
+  /// The main database gets its settings by own_keys().
+  Result<void> add_settings(GatheredTxn& all) {
+    if (selected_.settings.empty() || targets_.front().number == 0) return {};
+    const auto roles = read_roles(connection_.meta());
+    if (!roles) return std::unexpected(roles.error());
+    sql::AlsoInMeta write;
+    auto added = sql::add_restored_defaults(connection_.meta(), selected_.settings, targets_.front().saved.name, *roles, write);
+    std::ranges::move(write.compares, std::back_inserter(all.compares));
+    std::ranges::move(write.ops, std::back_inserter(all.ops));
+    return added;
   }
 
   /// The database's keys beside its schema.
@@ -419,6 +455,7 @@ class Restorer {
       auto ops = cluster_keys();
       if (!ops) return std::unexpected(ops.error());
       all.ops = *std::move(ops);
+      if (auto added = add_settings(all); !added) return added;
       Result<bool> ready = true;
       for (auto target = targets_.begin(); ready.value_or(false) && target != targets_.end(); ++target)
         ready = gather(*target, how, all);
@@ -475,13 +512,29 @@ Result<void> advance_counter(Connection& connection, const Selected& selected, u
   return observed;
 }
 
+/// Gives `selected.whole` the rights of the partitions that return, for the cluster's `roles`. Returns the warnings.
+Result<std::vector<std::string>> map_partition_rights(Selected& selected, const std::vector<std::string>& names,
+                                                      const sql::Access& roles) {
+  if (names.empty() || !selected.whole.access) return {};
+  MetadataView definitions{selected.definitions};
+  const auto saved_roles = read_roles(definitions);
+  if (!saved_roles) return std::unexpected(saved_roles.error());
+  std::set<uint64_t> ids;
+  for (const std::string& name : names) ids.insert(selected.whole.find_view(name)->id);
+  RoleMap map{*saved_roles, roles};
+  sql::Access mapped;
+  map.copy_rights(rights_on(*selected.whole.access, [&](uint64_t id) { return ids.contains(id); }), selected.whole, mapped);
+  selected.whole.access = std::make_shared<const sql::Access>(std::move(mapped));
+  return map.warnings();
+}
+
 /// First the objects that the database lacks, because the rows that go into its own tables may refer to them.
 Result<Restored> restore_tables(Connection& connection, Archive& archive, const Wanted& wanted, const RestoreOptions& options,
                                 Selected selected) {
   DatabaseSchema& saved = selected.databases.front();
   auto number = database_number(connection.meta(), saved.name);
   if (!number && number.error().code == Code::not_found)
-    number.error().hint = "CREATE DATABASE makes it; without --table all of it is restored";
+    number.error().hint = "CREATE DATABASE makes it, and --into names another; without --table all of it is restored";
   const auto present =
       number ? sql::SchemaStore{MetaOfDatabase{connection.meta(), *number}.get()}.load() : std::unexpected(number.error());
   auto fitted =
@@ -489,11 +542,17 @@ Result<Restored> restore_tables(Connection& connection, Archive& archive, const 
   if (!fitted) return std::unexpected(fitted.error());
   Restored restored{.at = selected.at, .databases = 1};
   for (const auto& [id, table] : saved.schema.tables) restored.tables += selected.needed.contains(id) ? 0 : 1;
+  for (const auto& [root, partitions] : fitted->wanted_rows) restored.tables += partitions.size();
   std::vector<TablePair> refilled = fitted->kept;
   std::erase_if(refilled, [](const TablePair& tables) { return sql::Sequence::of(tables.first).has_value(); });
   for (const TablePair& tables : refilled) {
     if (auto can = check_refill(tables); !can) return std::unexpected(can.error());
   }
+  const auto roles = fitted->partitions.empty() ? sql::Access{} : read_roles(connection.meta());
+  const auto warnings = roles ? map_partition_rights(selected, fitted->partitions, *roles) : std::unexpected(roles.error());
+  if (!warnings) return std::unexpected(warnings.error());
+  const PartitionReturn partitions{selected.whole, *roles, fitted->partitions, wanted.plan_partition};
+  if (auto can = partitions.check(present->schema); !can) return std::unexpected(can.error());
   for (const TablePair& tables : wanted.as.empty() ? fitted->kept : std::vector<TablePair>{}) {
     if (auto advanced = advance_counter(connection, selected, *number, tables); !advanced)
       return std::unexpected(advanced.error());
@@ -505,10 +564,14 @@ Result<Restored> restore_tables(Connection& connection, Archive& archive, const 
       !done)
     return std::unexpected(done.error());
   if (refilled.empty()) return restored;
-  auto added = refill(connection, archive, selected.at, *number, refilled);
+  SizeWatch size{connection, *number, saved.name, size_limit_in(present->schema)};
+  auto added = refill(connection, archive, selected.at,
+                      {*number, std::move(refilled), std::move(fitted->wanted_rows),
+                       std::bind_front(&PartitionReturn::define, &partitions), std::bind_front(&SizeWatch::add, &size)});
   if (!added && publishes)
     connection.note("the tables that did not exist are restored; the same command can be run again for the others");
   if (!added) return std::unexpected(added.error());
+  for (const std::string& warning : *warnings) connection.note(warning);
   restored.added_rows = *added;
   return restored;
 }

@@ -10,6 +10,16 @@
 
 namespace ddb::backup {
 
+sql::Access rights_on(const sql::Access& all, const std::function<bool(uint64_t object)>& is_wanted) {
+  sql::Access some;
+  std::ranges::copy_if(all.grants, std::back_inserter(some.grants), is_wanted, &sql::Grant::object);
+  std::ranges::copy_if(all.owners, std::back_inserter(some.owners), is_wanted, &sql::Owner::object);
+  std::ranges::copy_if(all.audited, std::back_inserter(some.audited), is_wanted);
+  std::ranges::copy_if(all.invoker_views, std::back_inserter(some.invoker_views), is_wanted);
+  std::ranges::copy_if(all.revocations, std::back_inserter(some.revocations), is_wanted, &sql::Revocation::object);
+  return some;
+}
+
 std::optional<uint64_t> RoleMap::present_id(uint64_t saved) {
   if (saved == sql::everybody) return saved;
   const sql::Role* const was = saved_.find(saved);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -10,6 +11,9 @@
 #include "sql/parse/schema.hpp"
 
 namespace ddb::backup {
+
+/// Returns the owners, grants and options of some objects.
+sql::Access rights_on(const sql::Access& all, const std::function<bool(uint64_t object)>& is_wanted);
 
 /// A role is the same one if it has the same name: ids differ between clusters, and for a role that was dropped and made again.
 class RoleMap {

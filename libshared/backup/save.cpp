@@ -75,6 +75,7 @@ class Saver {
   }
 
   Result<void> increment() {
+    if (auto opened = open(); !opened) return opened;
     reporter_.expect(BackupMode::once, {});
     if (auto taken = take(Kind::incr); !taken) return taken;
     keep(options_.hold.value_or(hold_usual));
@@ -117,6 +118,8 @@ class Saver {
   void report(const Error& error) {
     const bool is_cluster_away = error.code == Code::unavailable && error.detail != storage_away;
     if (error.code == Code::busy || error.code == Code::usage || is_cluster_away || connection_.client().loop().stopped()) return;
+    // A command with wrong keys or another cluster's directory says nothing about the backups that are there.
+    if (error.code == Code::refused && error.detail != storage_away && !has_begun_) return;
     reporter_.failed(writer_ == Kind::full ? &BackupReport::full : &BackupReport::increment, error);
   }
 
@@ -197,6 +200,7 @@ class Saver {
   }
 
   Result<void> try_take(Kind kind) {
+    has_begun_ = true;
     const auto moment = next_moment();
     if (!moment) return std::unexpected(moment.error());
     Part part{base_ ? kind : Kind::full, base_ ? base_->saved : Timestamp{}, moment->at};
@@ -277,6 +281,7 @@ class Saver {
   Reporter reporter_;
   const std::unique_ptr<Destination> destination_;
   bool is_open_ = false;
+  bool has_begun_ = false;               // a backup
   Timeline timeline_ = Timeline::first;  // of the last backup
   SavedMirror mirror_;
   ChangeFinder finder_{connection_};

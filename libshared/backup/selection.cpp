@@ -39,7 +39,14 @@ Result<uint64_t> saved_number(MetadataView& view, const std::string& name) {
   return is_main ? 0 : database_number(view, name);
 }
 
-/// Fills in `selected.databases` and `selected.needed`.
+/// Those of ALTER DATABASE, and of ALTER ROLE ... IN DATABASE.
+Result<std::vector<sql::SessionDefaults>> settings_in(env::Meta& saved, const std::string& database) {
+  auto all = sql::read_defaults(saved);
+  if (all) std::erase_if(*all, [&](const sql::SessionDefaults& one) { return one.database != database; });
+  return all;
+}
+
+/// Fills in `selected.databases` and the fields after it.
 Result<void> choose(Selected& selected, const Wanted& wanted) {
   MetadataView view{selected.definitions};
   const auto number = saved_number(view, wanted.database);
@@ -57,6 +64,9 @@ Result<void> choose(Selected& selected, const Wanted& wanted) {
   DatabaseSchema& database = selected.databases.front();
   if (wanted.scope() == Scope::database) {
     if (!wanted.as.empty()) database.name = wanted.as;
+    auto settings = settings_in(view, wanted.database);
+    if (!settings) return std::unexpected(settings.error());
+    selected.settings = *std::move(settings);
     return {};
   }
   // The first copy of a table that was being moved has all rows (GR9).
@@ -64,7 +74,8 @@ Result<void> choose(Selected& selected, const Wanted& wanted) {
     if (!table.second.empty()) database.schema.tables.edit(id).second.clear();
   auto chosen = choose_objects(database.schema, wanted.tables, wanted.as, shown(selected.at), wanted.rename_policy);
   if (!chosen) return std::unexpected(chosen.error());
-  database.schema = std::move(chosen->schema);
+  selected.whole = std::exchange(database.schema, std::move(chosen->schema));
+  if (!wanted.into.empty()) database.name = wanted.into;
   selected.needed = std::move(chosen->needed);
   return {};
 }
@@ -87,6 +98,10 @@ bool is_known(const Replay& replay, const Head& next, const std::set<uint64_t>& 
   const auto is_told = [&](const Result<uint64_t>& number) {
     return !number || !unexplained.contains(*number) || stayed(*number);
   };
+  // The main database stores the settings of all.
+  if (wanted.scope() == Scope::database && unexplained.contains(0) &&
+      settings_in(first, wanted.database) != settings_in(last, wanted.database))
+    return false;
   if ((was || is) && is_told(was) && is_told(is)) return true;
   return wanted.scope() == Scope::tables && choose(before, wanted) && choose(after, wanted) &&
          sql::same_objects(before.databases.front().schema, after.databases.front().schema);

@@ -8,6 +8,8 @@
 #include "backup/archive.hpp"
 #include "backup/moment.hpp"
 #include "backup/objects.hpp"
+#include "backup/partition_plan.hpp"
+#include "sql/catalog/session_defaults.hpp"
 
 namespace ddb::backup {
 
@@ -20,6 +22,8 @@ struct Wanted {
   std::string as{};                   // another name for the one table, or else for the database
   bool missing = false;               // tables that exist get the rows that they lack
   RenamePolicy rename_policy{};       // for `as`; empty: policies keep their texts
+  PlanPartition plan_partition{};     // needed with `tables`
+  std::string into{};                 // the database that gets the tables; empty: the one that has the name `database` now
 
   Scope scope() const { return !tables.empty() ? Scope::tables : database.empty() ? Scope::everything : Scope::database; }
 };
@@ -31,8 +35,10 @@ struct Selected {
   uint64_t records = 0;  // in it and the increments up to `at`
   Metadata definitions;
   Metadata numbers;
-  std::vector<DatabaseSchema> databases;  // with the wanted objects alone, under the names that they are to have
-  std::set<uint64_t> needed;              // as ChosenObjects's
+  std::vector<DatabaseSchema> databases;       // with the wanted objects alone, under the names that they are to have
+  std::set<uint64_t> needed;                   // as ChosenObjects's
+  sql::Schema whole;                           // of single tables: their database, with all its objects
+  std::vector<sql::SessionDefaults> settings;  // of one database: those that name it
 };
 
 /// Reads and checks all that leads to the moment. Errors: those of the archive and of choose_objects(); not_found: no such database, or

@@ -35,6 +35,7 @@ struct ChainRecord {
   Timestamp announced{};               // the end of the file that was noted last
   Revision revision{};                 // of the metadata in that file
   std::vector<std::string> oracles{};  // their addresses at that time; none in a database of one process
+  Timestamp damaged{};                 // J42: no increment follows the full backup of this moment, or an older one
 
   /// Z4: whether no oracle has kept its address, as in a copy of the cluster.
   bool has_moved_to(const std::vector<std::string>& addresses) const;
@@ -49,7 +50,8 @@ struct ChainRecord {
   bool operator==(const ChainRecord&) const = default;
   static constexpr auto fields() {
     return FieldList<&ChainRecord::timeline, &ChainRecord::horizon, &ChainRecord::ends, &ChainRecord::full_begun,
-                     &ChainRecord::increment_begun, &ChainRecord::announced, &ChainRecord::revision, &ChainRecord::oracles>{};
+                     &ChainRecord::increment_begun, &ChainRecord::announced, &ChainRecord::revision, &ChainRecord::oracles,
+                     &ChainRecord::damaged>{};
   }
 };
 

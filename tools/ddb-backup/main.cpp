@@ -7,6 +7,7 @@
 #include <string>
 
 #include "backup/background.hpp"
+#include "backup/damage.hpp"
 #include "backup/history_rows.hpp"
 #include "backup/ledger.hpp"
 #include "backup/local_storage.hpp"
@@ -21,6 +22,7 @@
 #include "bucket/bucket.hpp"
 #include "cli/ready.hpp"
 #include "pg/depend/renamed_policy.hpp"
+#include "pg/depend/returned_partition.hpp"
 #include "pg/routine/library.hpp"
 #include "shell/temporary_file.hpp"
 
@@ -46,6 +48,9 @@ struct Arguments {
   std::string timeline;
   std::string scratch;
   backup::Wanted wanted;
+  bool is_dry_run = false;
+  bool is_quiet = false;
+  bool as_json = false;
 };
 
 /// Null if the path names no bucket.
@@ -185,18 +190,43 @@ Result<void> report_suspects(cli::Context& context, const backup::Archive& archi
 Result<void> show(cli::Context& context, const Arguments& arguments,
                   const std::function<Result<backup::Parts>(backup::Archive&)>& work) {
   auto archive = open_archive(arguments);
+  if (archive && arguments.is_dry_run) archive->keep_files();
   const auto parts = archive ? work(*archive) : std::unexpected(archive.error());
   if (!parts) return std::unexpected(parts.error());
   print(context.out(), *parts);
   return report_suspects(context, *archive);
 }
 
+/// J42: tells the cluster if `why` is damage, and adds to its hint what has come of that. `find` gets an archive that no other
+/// connection has used.
+void tell_cluster(cli::Context& context, const Arguments& arguments, Error& why,
+                  const std::function<Result<std::vector<backup::DamagedChain>>(backup::Archive&)>& find) {
+  if (why.code != Code::bad_data) return;
+  const auto add = [&](const std::string& outcome) { why.hint += (why.hint.empty() ? "" : "; ") + outcome; };
+  auto archive = open_archive(arguments);
+  auto storage = open_bucket(arguments).value_or(nullptr);
+  if (!archive || !archive->has_timelines()) return;
+  if (!storage) storage = std::make_shared<backup::LocalStorage>(arguments.path);
+  backup::ClusterArguments cluster = arguments.cluster;
+  const auto told = cluster.run_if_named(context, [&](backup::Connection& connection) -> Result<void> {
+    Result<std::vector<backup::DamagedChain>> chains;
+    const auto read = connection.aside([&] { return chains = find(*archive), Result<void>{}; });
+    if (!read || !chains) return std::unexpected(read ? chains.error() : read.error());
+    const auto is_own = backup::report_damage(connection, *storage, *chains);
+    if (is_own.value_or(false)) add("the cluster has been told, and its next backup there is a full one");
+    return is_own ? Result<void>{} : std::unexpected(is_own.error());
+  });
+  if (!told) add("the cluster could not be told: " + told.error().message);
+}
+
 Result<void> verify(cli::Context& context, const Arguments& arguments) {
   auto archive = open_archive(arguments);
-  const auto parts = archive ? archive->verify() : std::unexpected(archive.error());
+  auto parts = archive ? archive->verify() : std::unexpected(archive.error());
+  if (!parts) tell_cluster(context, arguments, parts.error(), backup::find_damaged_chains);
   if (!parts) return std::unexpected(parts.error());
-  print(context.out(), *parts);
-  if (archive->has_opaque()) context.note("without --key, only the checksums and the chain of encrypted backups are checked");
+  if (!arguments.is_quiet) print(context.out(), *parts);
+  if (archive->has_opaque() && !arguments.is_quiet)
+    context.note("without --key, only the checksums and the chain of encrypted backups are checked");
   const backup::Part* const newest = backup::full_before(*parts, Timestamp{UINT64_MAX});
   return report_suspects(context, *archive, newest != nullptr ? newest->to : Timestamp{});
 }
@@ -210,6 +240,10 @@ Result<void> prune(cli::Context& context, const Arguments& arguments) {
 Result<void> restore(cli::Context& context, const Arguments& arguments) {
   backup::Wanted wanted = arguments.wanted;
   wanted.rename_policy = pg::depend::renamed_policy;
+  wanted.plan_partition = pg::depend::returned_partition;
+  if (!wanted.into.empty() && wanted.tables.empty())
+    return fail(Code::usage, "--into is the database that gets single tables",
+                "name them with --table, or rename a database with --as");
   if (!wanted.as.empty() && (wanted.tables.size() > 1 || (wanted.tables.empty() && wanted.database.empty())))
     return fail(Code::usage, "--as is the new name of one table or database", "name it with --table or --database");
   if (wanted.missing && (wanted.tables.empty() || !wanted.as.empty()))
@@ -229,10 +263,21 @@ Result<void> restore(cli::Context& context, const Arguments& arguments) {
       context.note("warning: " + why.message + ": began with an older full backup, and its increments up to the same moment");
     if (!restored) return std::unexpected(restored.error());
     if (wanted.missing) context.note(fmt::format("rows added to tables that existed: {}", restored->added_rows));
+    if (arguments.as_json) context.out().use({.format = cli::Format::json});
     context.out().columns({"moment", "databases", "tables", "timestamp"});
     context.out().row(backup::shown(restored->at), restored->databases, restored->tables, restored->at);
     return report_suspects(context, *archive);
   });
+}
+
+/// Of a rehearsal that has found damage. That of an earlier moment may lie in an older chain.
+Result<std::vector<backup::DamagedChain>> chains_after_rehearsal(const Arguments& arguments, backup::Archive& archive,
+                                                                 const Error& why) {
+  if (!arguments.to.empty()) return backup::find_damaged_chains(archive);
+  const auto parts = archive.list();
+  const auto timeline = parts ? backup::choose_timeline(*parts, {}, archive.name()) : std::unexpected(parts.error());
+  const auto used = timeline ? archive.use_timeline(*timeline) : std::unexpected(timeline.error());
+  return used ? backup::chain_in_use(archive, why) : std::unexpected(used.error());
 }
 
 Result<void> rehearse(cli::Context& context, const Arguments& arguments) {
@@ -255,11 +300,15 @@ Result<void> rehearse(cli::Context& context, const Arguments& arguments) {
     return {};
   };
   const std::string parent = arguments.scratch.empty() ? shell::temporary_directory() : arguments.scratch;
-  return backup::with_scratch_directory(parent, [&](const std::string& path) {
+  auto done = backup::with_scratch_directory(parent, [&](const std::string& path) {
     backup::ClusterArguments scratch;
     scratch.set_directory(path + "/data");
     return scratch.run(context, true, job);
   });
+  if (!done)
+    tell_cluster(context, arguments, done.error(),
+                 [&](backup::Archive& fresh) { return chains_after_rehearsal(arguments, fresh, done.error()); });
+  return done;
 }
 
 }  // namespace
@@ -308,10 +357,12 @@ int main(int argc, char** argv) {
   reads("list", "print the backups").with_output().action([&](cli::Context& context) {
     return show(context, arguments, &backup::Archive::list);
   });
-  reads("verify", "read the backups, and check that they are whole").with_output().action([&](cli::Context& context) {
-    return verify(context, arguments);
-  });
-  reads("rehearse", "restore into a scratch directory, check its rows and indexes, and remove it")
+  arguments.cluster.add_optional_to(reads("verify", "read the backups, and check that they are whole"))
+      .with_output()
+      .flag("-q,--quiet", arguments.is_quiet, "print nothing if they are")
+      .action([&](cli::Context& context) { return verify(context, arguments); });
+  arguments.cluster
+      .add_optional_to(reads("rehearse", "restore into a scratch directory, check its rows and indexes, and remove it"))
       .with_output()
       .option("--to", arguments.to, "as of this time, as for restore; default: the last moment")
       .option("--scratch", arguments.scratch, "make the scratch directory in this one; default: $TMPDIR or /var/tmp")
@@ -327,6 +378,8 @@ int main(int argc, char** argv) {
       .flag("--missing", arguments.wanted.missing, "add the rows that a table lacks, if it exists")
       .option("--rate", arguments.load_rate, "load at most so many megabytes a second; 0: no limit")
       .option("--database", arguments.wanted.database, "only this database, or the one of these tables")
+      .option("--into", arguments.wanted.into, "put the tables into this database, such as theirs after a rename")
+      .flag("--json", arguments.as_json, "print the result as a JSON object")
       .action([&](cli::Context& context) { return restore(context, arguments); });
 
   command("prune", "remove old backups", "")
@@ -334,11 +387,13 @@ int main(int argc, char** argv) {
       .option("--keep", arguments.keep, "keep every moment up to so long before the last one, such as 7d")
       .required()
       .option("--timeline", arguments.timeline, "only this timeline; default: each by itself")
+      .flag("-n,--dry-run", arguments.is_dry_run, "print what would be removed, and remove nothing")
       .action([&](cli::Context& context) { return prune(context, arguments); });
   command("drop", "remove all backups of one timeline", "")
       .with_output()
       .option("--timeline", arguments.timeline, "its name, as list shows it")
       .required()
+      .flag("-n,--dry-run", arguments.is_dry_run, "print what would be removed, and remove nothing")
       .action([&](cli::Context& context) { return show(context, arguments, &backup::Archive::drop); });
   arguments.cluster.add_to(command("forget", "tell the cluster that no more backups go to this place", ""))
       .action([&](cli::Context& context) {
