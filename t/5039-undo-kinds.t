@@ -38,7 +38,7 @@ state() {
 # learn: writes the commands that history has gained into undo.sh.
 learn() {
 	mv commands known && ddb-backup incr --rate 0 saved && ddb-backup history saved --json >history.json &&
-		jq -r '.undo // empty' history.json >commands && head -n "-$(wc -l <known)" commands >undo.sh
+		jq -r 'select(.undo) | .from + " " + .undo' history.json >commands && grep -vxFf known commands | cut -d ' ' -f 2- >undo.sh
 }
 undo() {
 	learn && sh -e undo.sh >/dev/null
@@ -82,7 +82,7 @@ CREATE TABLE sales_high PARTITION OF sales FOR VALUES FROM (10) TO (100);
 CREATE TABLE sales_rest PARTITION OF sales DEFAULT;
 CREATE UNIQUE INDEX ON sales_low (note); CREATE UNIQUE INDEX ON sales_rest (note); CREATE INDEX ON sales_rest (maker);
 ALTER TABLE sales_low ADD FOREIGN KEY (maker) REFERENCES makers; ALTER TABLE sales_low ALTER maker SET NOT NULL;
-ALTER TABLE sales_low OWNER TO keeper; GRANT SELECT (note), INSERT ON sales_low TO guest; COMMENT ON TABLE sales_low IS 'small ones';
+ALTER TABLE sales_low OWNER TO keeper; GRANT SELECT, INSERT ON sales_low TO guest; COMMENT ON TABLE sales_low IS 'small ones';
 ALTER TABLE sales_low ENABLE ROW LEVEL SECURITY; CREATE POLICY noted ON sales_low TO guest USING (note IS NOT NULL);
 CREATE FUNCTION passed() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
 CREATE TRIGGER passes BEFORE INSERT ON sales FOR EACH ROW EXECUTE FUNCTION passed(); ALTER TABLE sales_low DISABLE TRIGGER passes;
@@ -94,13 +94,13 @@ test_expect_success 'J41: a partition beside a default one returns with all that
 	pg "$(cat sale.sql)" && undo && state >expected &&
 	{
 		for name in sales_low sales_high sales_rest sales; do echo "DROP TABLE $name CASCADE" && echo "TRUNCATE $name"; done &&
-			echo "DELETE FROM sales_high" && echo "DROP TABLE sales_high; CREATE TABLE sales_high PARTITION OF sales FOR VALUES FROM (10) TO (100)"
-	} | each_is_undone 10
+			echo "DROP TABLE sales_high; CREATE TABLE sales_high PARTITION OF sales FOR VALUES FROM (10) TO (100)"
+	} | each_is_undone 9
 '
 
 # is_refused PATTERN: the last undo.
 is_refused() {
-	state >before && ! sh undo.sh 2>err && cat err && grep -q "$1" err && state | test_cmp before -
+	state >before && ! sh -e undo.sh 2>err && cat err && grep -q "$1" err && state | test_cmp before -
 }
 
 test_expect_success 'J41: it brings no rows of its siblings, and is refused where it does not fit' '

@@ -85,12 +85,12 @@ test_expect_success 'DB6: the copy takes the name with its rows, rights and sett
 	ask 1 ddb "ALTER ROLE tenant CREATEDB" && settings shop_then && ask 1 ddb "ALTER DATABASE shop_then RENAME TO shop" -U tenant &&
 	test "$(ask 2 shop "SELECT id, current_database() FROM item" -U app) $(settings shop)" = "1|shop Asia/Tokyo|7s" &&
 	! settings shop_then && ! ddb-route --database shop_then -c "SELECT 1" &&
-	ask 1 ddb "CREATE DATABASE shop_then" && test "$(settings shop_then)" = "UTC|0"
+	ask 1 ddb "CREATE DATABASE shop_then" && test "$(settings shop_then)" = "$(settings ddb)"
 '
 
 test_expect_success 'history undoes a loss in the database that had it, whatever that is called now' '
 	ask 1 shop "DROP INDEX by_n" -c "DROP TABLE item" && ask 1 ddb "ALTER DATABASE shop RENAME TO former" -c "ALTER DATABASE shop_then RENAME TO shop" &&
-	undo "drop table" && undo "drop index" && test "$(ask 1 former "SELECT id FROM item" -U app -c "SELECT '\''by_n'\''::regclass" | xargs)" = "1 by_n" &&
+	undo "drop table" && undo "drop index" && test "$(ask 1 former "SELECT id FROM item" -U app)" = 1 && ask 1 former "DROP INDEX by_n" &&
 	refuses 42P01 shop "TABLE item" && test_expect_code 64 ddb-backup restore saved --database former --into shop
 '
 

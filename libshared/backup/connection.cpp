@@ -73,10 +73,20 @@ Result<void> Connection::with_session(uint64_t number, const std::function<Resul
   if (!database) return std::unexpected(database.error());
   sql::SessionOptions options{.yield = [this] { sleep({}); }};
   if (is_strict) options.is_strict = [] { return true; };
+  std::unique_ptr<gateway::OpenDatabase> with_roles;  // the main one, once a statement names a role
+  if (number != 0)
+    options.open_roles = [&]() -> Result<sql::Catalog*> {
+      if (with_roles) return &with_roles->catalog();
+      auto opened = open_database(0);
+      if (!opened) return std::unexpected(opened.error());
+      with_roles = *std::move(opened);
+      return &with_roles->catalog();
+    };
   auto session = sql::Session::open((*database)->kv(), (*database)->catalog(), options);
   auto done = session ? work(**session) : std::unexpected(session.error());
   if (session) session->reset();
   (*database)->close();
+  if (with_roles) with_roles->close();
   return done;
 }
 

@@ -12,6 +12,7 @@
 #include "sql/parse/head.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/partition_tree.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -48,12 +49,28 @@ std::string add_key_text(const sql::ForeignKey& key) {
   return text + ") " + std::string{s.cut({parent, key.text.last})};
 }
 
-/// The same, and a key of one partition comes with the CHECK that says which rows it holds for.
-std::string key_definition(const sql::ForeignKey& key) {
+/// The same, and a key of one partition comes with the CHECK that says which rows it holds for, unless the table
+/// still has that `now`.
+std::string key_definition(const sql::ForeignKey& key, const sql::Table& now) {
   if (key.condition.empty()) return add_key_text(key);
   const std::string check = key.name.substr(0, key.name.size() - sql::partial_key_suffix.size());
+  if (std::ranges::count(descriptor_of(now).checks, check, &sql::TableDescriptor::Check::name) > 0) return add_key_text(key);
   return fmt::format("BEGIN; ALTER TABLE {} ADD CONSTRAINT {} {}; {}; COMMIT", sql::quote_name(key.child->name),
                      sql::quote_name(check), sql::PartitionCheck{key.condition}.encode(), add_key_text(key));
+}
+
+/// An index goes some steps before its partition, and that of a default partition is built anew with each change of the siblings.
+/// So the index of a partition is lost only if `last` lacks it, and has the partition.
+bool is_moot_index(const Loss& loss, const sql::Schema& last) {
+  if (loss.kind != Loss::Kind::index) return false;
+  const auto index = sql::IndexDescriptor::decode(loss.definition);
+  if (!sql::has_partition_condition(index.where)) return false;
+  const sql::ParsedStatement s = sql::parse_statement(loss.definition);
+  const auto has_it = [&](const sql::Partition& one) {
+    return sql::own_condition(index.where, one.condition) || (one.is_default() && !s.is(1, "UNIQUE"));
+  };
+  return last.find_index(loss.objects.front()) != nullptr ||
+         std::ranges::none_of(sql::partitions_of(last, s.own_name(s.head.on_table)), has_it);
 }
 
 /// What one schema has and the next has not.
@@ -95,7 +112,7 @@ class Comparison {
     return loss;
   }
 
-  /// A partition takes its indexes and keys along, and a default partition gets them anew with each change of its siblings.
+  /// A partition takes its foreign keys along.
   bool has_changed_partitions(const sql::Table& was, const sql::Table& is) const {
     return descriptor_of(was).partition_key &&
            !std::ranges::equal(sql::partitions_of(was_, was.name), sql::partitions_of(is_, is.name), {}, &sql::Partition::id,
@@ -135,7 +152,6 @@ class Comparison {
       const auto namesake = std::ranges::find(is.indexes, index.name, &sql::Index::name);  // a copy of the rows has new ids
       const sql::Index* const now = was.rows != is.rows && namesake != is.indexes.end() ? &*namesake : is.index(index.id);
       const bool goes = index.state == sql::IndexState::public_ && (now == nullptr || now->state != sql::IndexState::public_);
-      if (skips_partitions && sql::has_partition_condition(index.where)) continue;
       if (goes && !index.sql.empty()) add(Loss::Kind::index, index.name).definition = index.sql;
     }
     const auto kept = sql::foreign_keys(is_, is);
@@ -148,7 +164,7 @@ class Comparison {
       };
       if (skips_partitions && (!key.condition.empty() || key.name.ends_with(sql::shared_key_suffix))) continue;
       if (std::ranges::none_of(kept, is_same))
-        add(Loss::Kind::foreign_key, was.name + " to " + key.parent_name).definition = key_definition(key);
+        add(Loss::Kind::foreign_key, was.name + " to " + key.parent_name).definition = key_definition(key, is);
     }
   }
 
@@ -301,10 +317,12 @@ Result<std::vector<Loss>> History::losses() {
     if (number == numbers.end()) continue;
     const auto last = schema(number->second);
     if (!last) return std::unexpected(last.error());
+    if (is_moot_index(loss, **last)) loss.definition.clear();
     loss.merges = loss.kind == Loss::Kind::database || std::ranges::any_of(loss.restore, [&](const std::string& name) {
                     return (*last)->find_table(name) != nullptr || (*last)->find_object(name) != nullptr;
                   });
   }
+  std::erase_if(losses, [](const Loss& loss) { return loss.kind == Loss::Kind::index && loss.definition.empty(); });
   std::ranges::stable_sort(losses, {}, &Loss::after);
   return losses;
 }

@@ -17,6 +17,7 @@ sql::Access rights_on(const sql::Access& all, const std::function<bool(uint64_t 
   std::ranges::copy_if(all.audited, std::back_inserter(some.audited), is_wanted);
   std::ranges::copy_if(all.invoker_views, std::back_inserter(some.invoker_views), is_wanted);
   std::ranges::copy_if(all.revocations, std::back_inserter(some.revocations), is_wanted, &sql::Revocation::object);
+  std::ranges::copy_if(all.defaults, std::back_inserter(some.defaults), is_wanted, &sql::DefaultGrant::schema);
   return some;
 }
 

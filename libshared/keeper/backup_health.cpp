@@ -75,4 +75,8 @@ std::vector<Problem> backup_problems(const std::vector<BackupReport>& reports, i
   return problems;
 }
 
+std::vector<Problem> backup_problems(const std::vector<BackupReport>& reports, int64_t now) {
+  return backup_problems(reports, now, backup_age_usual);
+}
+
 }  // namespace ddb::keeper

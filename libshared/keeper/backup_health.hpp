@@ -18,7 +18,8 @@ std::vector<proto::BackupReport> read_backup_reports(const std::vector<env::Meta
 
 /// Returns at most one warning for each destination. `now`: Unix seconds. `age_max`: of the last backup to a destination that
 /// gets them again and again, unless its pauses have been longer; the caller judges the age of the latest backup of all.
-std::vector<Problem> backup_problems(const std::vector<proto::BackupReport>& reports, int64_t now,
-                                     Duration age_max = backup_age_usual);
+std::vector<Problem> backup_problems(const std::vector<proto::BackupReport>& reports, int64_t now, Duration age_max);
+/// The same with backup_age_usual.
+std::vector<Problem> backup_problems(const std::vector<proto::BackupReport>& reports, int64_t now);
 
 }  // namespace ddb::keeper
