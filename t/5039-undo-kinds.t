@@ -38,7 +38,8 @@ state() {
 # learn: writes the commands that history has gained into undo.sh.
 learn() {
 	mv commands known && ddb-backup incr --rate 0 saved && ddb-backup history saved --json >history.json &&
-		jq -r 'select(.undo) | .from + " " + .undo' history.json >commands && grep -vxFf known commands | cut -d ' ' -f 2- >undo.sh
+		jq -r 'select(.undo) | .from + " " + .undo' history.json >commands &&
+		cut -d ' ' -f 1 known | grep -vFf - commands | cut -d ' ' -f 2- >undo.sh
 }
 undo() {
 	learn && sh -e undo.sh >/dev/null
