@@ -32,7 +32,7 @@ state() {
 	pg_dump --create --inserts "${DDB_PG%/*}/shop" >dumped && ddb-dump --database shop >stored &&
 		grep -Ev '^CREATE TABLE .*(REFERENCES|CHECK|DEFAULT)' stored >>dumped &&
 		main -c "SELECT setrole, setconfig FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase WHERE datname = 'shop'" >>dumped &&
-		grep -Ev 'restrict |setval|sqlite_sequence' dumped | sort
+		grep -Ev 'restrict |setval|sqlite_sequence|key_sequences' dumped | sort
 }
 
 # learn: writes the commands that history has gained into undo.sh.
@@ -73,6 +73,9 @@ test_set_up 'a database with every kind, and its backup' '
 
 test_expect_success 'DROP TABLE ... CASCADE' 'relations rp "DROP TABLE %s CASCADE" | each_is_undone 45'
 test_expect_success 'TRUNCATE ... CASCADE' 'relations rp "TRUNCATE %s CASCADE" | grep -Ev " (debts|pages) " | each_is_undone 45'
+test_expect_success 'a key that a strict client gave has not used up its sequence by returning' '
+	test "$(pg "BEGIN; SET LOCAL ddb.strict = on; INSERT INTO badge DEFAULT VALUES RETURNING id < 900000; ROLLBACK")" = t
+'
 test_expect_success 'DROP VIEW ... CASCADE' '
 	{ relations v "DROP VIEW %s CASCADE" && relations m "DROP MATERIALIZED VIEW %s CASCADE"; } | each_is_undone 7
 '

@@ -10,6 +10,7 @@
 #include "proto/meta_list.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/lexer.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
@@ -60,8 +61,8 @@ std::string key_definition(const sql::ForeignKey& key, const sql::Table& now) {
 }
 
 /// An index goes some steps before its partition, and that of a default partition is built anew with each change of the siblings.
-/// So the index of a partition is lost only if `last` lacks it, and has the partition.
-bool is_moot_index(const Loss& loss, const sql::Schema& last) {
+/// So the index of a partition is lost only if `last` lacks it, and has the partition, and only by the last of its `all` losses.
+bool is_moot_index(const Loss& loss, const std::vector<Loss>& all, const sql::Schema& last) {
   if (loss.kind != Loss::Kind::index) return false;
   const auto index = sql::IndexDescriptor::decode(loss.definition);
   if (!sql::has_partition_condition(index.where)) return false;
@@ -69,7 +70,10 @@ bool is_moot_index(const Loss& loss, const sql::Schema& last) {
   const auto has_it = [&](const sql::Partition& one) {
     return sql::own_condition(index.where, one.condition) || (one.is_default() && !s.is(1, "UNIQUE"));
   };
-  return last.find_index(loss.objects.front()) != nullptr ||
+  const auto is_later = [&](const Loss& other) {
+    return other.kind == loss.kind && other.number == loss.number && other.objects == loss.objects && other.after > loss.after;
+  };
+  return std::ranges::any_of(all, is_later) || last.find_index(loss.objects.front()) != nullptr ||
          std::ranges::none_of(sql::partitions_of(last, s.own_name(s.head.on_table)), has_it);
 }
 
@@ -168,6 +172,20 @@ class Comparison {
     }
   }
 
+  /// A restored table has a group of its own (J13), so a second command lets it join those that have stayed in the old one.
+  void add_grouping(const sql::Table& gone) {
+    const auto member = [](const sql::Table& table) {
+      return sql::quote_name(table.name) + "." + sql::quote_name(table.column(table.group->tenant)->name);
+    };
+    std::string others;
+    for (const auto& [id, table] : is_.tables)
+      if (table.group && table.group->id == gone.group->id) others += ", " + member(table);
+    if (others.empty()) return;
+    add(Loss::Kind::table, gone.name + " in group " + gone.group->name).definition =
+        "PRAGMA group_tables = " +
+        sql::quote_text(fmt::format("{}({}{})", sql::quote_name(gone.group->name), member(gone), others));
+  }
+
   /// All that went at once comes back by one restore.
   void add_relations(bool with_rows) {
     Loss loss = blank_;
@@ -185,6 +203,8 @@ class Comparison {
       if (view.kind() == sql::ObjectKind::partition) loss.kind = Loss::Kind::table;
     }
     if (loss.objects.empty()) return;
+    for (const auto& [id, table] : was_.tables)
+      if (table.group && table.group->tenant != 0 && !is_there(table.name) && !is_.tables.contains(id)) add_grouping(table);
     loss.restore = loss.objects;
     if (with_rows) add_cascades(is_, loss.restore);
     losses_.push_back(std::move(loss));
@@ -317,7 +337,7 @@ Result<std::vector<Loss>> History::losses() {
     if (number == numbers.end()) continue;
     const auto last = schema(number->second);
     if (!last) return std::unexpected(last.error());
-    if (is_moot_index(loss, **last)) loss.definition.clear();
+    if (is_moot_index(loss, losses_, **last)) loss.definition.clear();
     loss.merges = loss.kind == Loss::Kind::database || std::ranges::any_of(loss.restore, [&](const std::string& name) {
                     return (*last)->find_table(name) != nullptr || (*last)->find_object(name) != nullptr;
                   });
