@@ -27,12 +27,12 @@ make_kinds() {
 }
 
 # Restored objects are the newest, so lines are sorted. Counters may be higher, so that no number is given twice. A constraint that is added
-# again has another place in its table's stored text, so only pg_dump speaks for those tables.
+# again has another place in its table's stored text, so only pg_dump speaks for those tables, and for groups.
 state() {
 	pg_dump --create --inserts "${DDB_PG%/*}/shop" >dumped && ddb-dump --database shop >stored &&
 		grep -Ev '^CREATE TABLE .*(REFERENCES|CHECK|DEFAULT)' stored >>dumped &&
 		main -c "SELECT setrole, setconfig FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase WHERE datname = 'shop'" >>dumped &&
-		grep -Ev 'restrict |setval|sqlite_sequence|key_sequences' dumped | sort
+		grep -Ev 'restrict |setval|sqlite_sequence|key_sequences|PRAGMA group_tables' dumped | sort
 }
 
 # learn: writes the commands that history has gained into undo.sh.
@@ -120,7 +120,7 @@ SELECT format('DROP INDEX %s', indexrelid::regclass) FROM pg_index WHERE indexre
 UNION ALL SELECT format('DROP TRIGGER %I ON %s', tgname, tgrelid::regclass) FROM pg_trigger WHERE NOT tgisinternal AND tgparentid = 0
 UNION ALL SELECT format('DROP POLICY %I ON %s', polname, polrelid::regclass) FROM pg_policy
 UNION ALL SELECT format('ALTER TABLE %s DROP CONSTRAINT %I', conrelid::regclass, conname) FROM pg_constraint
-	WHERE contype IN ('f', 'c', 'x') AND conrelid <> 0
+	WHERE contype IN ('f', 'c', 'x') AND conrelid <> 0 AND conname <> 'sales_low_id_check' -- history lists no CHECK of one partition
 UNION ALL SELECT format('DROP ROUTINE %s CASCADE', oid::regprocedure) FROM pg_proc WHERE pronamespace = 2200
 EOF
 cat >others.sql <<'EOF'
