@@ -334,6 +334,7 @@ Result<std::vector<Loss>> History::losses() {
     if (loss.kind != Loss::Kind::database && last_name != last_names.end() && last_name->second != loss.database)
       loss.renamed = last_name->second;
     const auto number = numbers.find(loss.renamed.empty() ? loss.database : loss.renamed);
+    if (number == numbers.end() && is_moot_index(loss, losses_, sql::Schema{})) loss.definition.clear();
     if (number == numbers.end()) continue;
     const auto last = schema(number->second);
     if (!last) return std::unexpected(last.error());
