@@ -34,7 +34,8 @@ test_expect_success 'creation, copies, gifts and removal of databases are record
 	audited "CREATE DATABASE" payroll ok ddb && answer "CREATE DATABASE leaked TEMPLATE payroll" && audited "CREATE DATABASE" leaked ok ddb &&
 	audited "COPY DATABASE" payroll ok ddb && answer "ALTER DATABASE leaked OWNER TO eve" && audited "ALTER DATABASE" leaked ok ddb &&
 	! as eve ddb "DROP DATABASE payroll" && grep "role=\"eve\" .* kind=\"DROP DATABASE\" object=\"payroll\" outcome=[^o]" audit.log &&
-	answer "DROP DATABASE leaked" && audited "DROP DATABASE" leaked ok ddb
+	answer "ALTER DATABASE leaked RENAME TO kept" && audited "RENAME DATABASE" leaked ok ddb && audited "ALTER DATABASE" kept ok ddb &&
+	answer "DROP DATABASE kept" && audited "DROP DATABASE" kept ok ddb
 '
 
 test_expect_success 'settings are recorded by their names, without their values' '

@@ -32,7 +32,7 @@ std::string run_with_lines(const SessionState& state, const std::vector<AuditLin
 std::string run_audited(const SessionState& state, const DatabaseCommand& command, const std::function<std::string()>& run) {
   const char* const kind = command.alters ? "ALTER DATABASE" : command.creates ? "CREATE DATABASE" : "DROP DATABASE";
   std::vector<AuditLine> lines{{kind, command.name}};
-  if (!command.source.empty()) lines.push_back({"COPY DATABASE", command.source});
+  if (!command.source.empty()) lines.push_back({command.alters ? "RENAME DATABASE" : "COPY DATABASE", command.source});
   return run_with_lines(state, lines, run);
 }
 
