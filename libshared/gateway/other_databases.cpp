@@ -10,6 +10,7 @@
 #include "env/dropped.hpp"
 #include "proto/stub_event.hpp"
 #include "sql/catalog/database_swap.hpp"
+#include "sql/catalog/find_database.hpp"
 #include "sql/catalog/schema_store.hpp"
 
 namespace ddb::gateway {
@@ -61,10 +62,21 @@ Result<std::shared_ptr<OpenDatabase>> OtherDatabases::find(const std::string& na
   };
   while (!open_.contains(number))
     if (const auto opened = opening_->run(open_once, number); !opened) return std::unexpected(opened.error());
-  Held& held = open_.at(number);
-  held.name = name;
-  // DB6: `handed_over` begins with the opening, so this name was read while a rename would have seen this gateway.
-  if (held.handed_over < asked) held.named = asked;
+  // DB6: `handed_over` begins with the opening, so a name that was read later was read while a rename would have seen this
+  // gateway. Any other is read again.
+  if (open_.at(number).handed_over < asked) {
+    open_.at(number).named = asked;
+  } else {
+    database = find_open(number);
+    const auto again = databases_.find(name, sql::UnknownName::borrow);
+    if (!again || again->record != found->record) {
+      database.reset();
+      if (!open_.at(number).is_used()) close(number);  // it may have been opened under a name that it has lost
+      if (!again) return std::unexpected(again.error());
+      return fail(Code::try_again, "database \"" + name + "\" was replaced meanwhile", "try again");
+    }
+  }
+  open_.at(number).name = name;
   return find_open(number);
 }
 
@@ -165,6 +177,8 @@ void OtherDatabases::close() { close_unused({}); }
 Result<void> OtherDatabases::drop(const std::string& name) {
   const auto sleep = room_.options().sleep;
   const Instant until = net::Loop::now() + drop_patience;
+  const auto meant = sql::find_database_number(room_.meta, name);
+  if (!meant && meant.error().code != Code::not_found) return std::unexpected(meant.error());
   for (;;) {
     const auto unused =
         std::ranges::find_if(open_, [&](const auto& one) { return one.second.name == name && !one.second.is_used(); });
@@ -172,6 +186,11 @@ Result<void> OtherDatabases::drop(const std::string& name) {
     auto dropped = databases_.drop(name);
     if (dropped || dropped.error().code != Code::try_again || net::Loop::now() >= until) return dropped;
     sleep(drop_retry);
+    // The caller's rights were checked for the database that had the name then.
+    const auto number = sql::find_database_number(room_.meta, name);
+    if (!number && number.error().code != Code::not_found) return std::unexpected(number.error());
+    if (!number || !meant || *number != *meant)
+      return fail(Code::not_found, "database \"" + name + "\" does not exist", "it was dropped or renamed meanwhile");
   }
 }
 

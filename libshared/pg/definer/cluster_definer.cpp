@@ -17,6 +17,7 @@
 #include "sql/access/password.hpp"
 #include "sql/access/rights.hpp"
 #include "sql/catalog/database_swap.hpp"
+#include "sql/catalog/find_database.hpp"
 #include "sql/catalog/session_defaults.hpp"
 #include "sql/catalog/stored_access.hpp"
 #include "sql/numbering/sequence.hpp"
@@ -121,20 +122,34 @@ void ClusterDefiner::stop_waiting(const Error& why) const {
   stop(std::move(error));
 }
 
+/// Ownership is checked once, so a statement that waits must not go on with another database that has got the name.
+static Result<void> check_still_named(env::Meta& cluster, const std::string& name, const Result<uint64_t>& meant) {
+  const auto number = meant ? sql::find_database_number(cluster, name) : meant;
+  if (!number && number.error().code != Code::not_found) return std::unexpected(number.error());
+  if (number && *number == *meant) return {};
+  return fail(Code::not_found, "database \"" + name + "\" does not exist", "it was dropped or renamed meanwhile");
+}
+
 std::string ClusterDefiner::rename_database(const std::string& name, const std::string& new_name, bool alone) {
   if (!state().surroundings.databases.connect || state().environment.cluster == nullptr)
     stop("0A000", "renaming a database is not supported here");
   if (!is_own(alone))
     stop("25001", "ALTER DATABASE ... RENAME cannot run inside a transaction block", "send it as a statement by itself");
   check_exists(name);
+  env::Meta& cluster = *state().environment.cluster;
+  const auto meant = sql::find_database_number(cluster, name);
   check_owns(name);
   const auto access = state().roles();
   if (const sql::Role* const self = present_role(access); !is_superuser() && (self == nullptr || !self->creates_databases))
     stop("42501", "permission denied to rename database", "it takes CREATEDB");
   if (exists(new_name)) stop("42P04", "database \"" + new_name + "\" already exists");
   if (name == state().environment.database) stop("0A000", "current database cannot be renamed", "connect to another one");
-  const auto done = sql::rename_with_settings(*state().environment.cluster, name, new_name,
-                                              [this](Duration time) { return state().locks.sleep(time); });
+  const auto sleep = [&](Duration time) -> Result<void> {
+    if (auto slept = state().locks.sleep(time); !slept) return slept;
+    return check_still_named(cluster, name, meant);
+  };
+  auto done = check_still_named(cluster, name, meant);
+  if (done) done = sql::rename_with_settings(cluster, name, new_name, sleep);
   if (!done) stop_waiting(done.error());
   return "ALTER DATABASE";
 }
@@ -145,11 +160,14 @@ Result<void> ClusterDefiner::drop_by_force(const std::string& name) {
   gateway::AllGateways* const gateways = state().surroundings.gateways;
   env::Meta* const cluster = state().environment.cluster;
   if (gateways == nullptr || cluster == nullptr) stop("0A000", "DROP DATABASE ... WITH (FORCE) is not supported here");
+  const auto meant = sql::find_database_number(*cluster, name);
+  check_owns(name);  // now for the database with this number
   const auto lease = sql::refuse_new_clients(*cluster, name);
   if (!lease) return std::unexpected(lease.error());
   const auto end_and_drop = [&]() -> Result<void> {
     auto all = gateways->sessions();
     if (!all.asked) return all.asked;
+    if (auto same = check_still_named(*cluster, name, meant); !same) return same;
     std::erase_if(all.rows, [&](const Activity& one) { return one.database != name; });
     if (!std::ranges::all_of(all.rows, [&](const Activity& one) { return may_signal(state().environment, one); }))
       return fail(SqlState::insufficient_privilege,
@@ -157,6 +175,7 @@ Result<void> ClusterDefiner::drop_by_force(const std::string& name) {
                   "end the sessions of other roles first, or have pg_signal_backend granted");
     for (const Activity& one : all.rows)
       if (auto told = gateways->signal(one, true); !told) return told;
+    if (auto same = check_still_named(*cluster, name, meant); !same) return same;
     return state().surroundings.databases.drop(name);
   };
   auto done = end_and_drop();
@@ -177,10 +196,6 @@ void ClusterDefiner::drop_database(const DatabaseCommand& command) {
     if (!command.if_exists || done.error().code != Code::not_found) stop_waiting(done.error());
     return skip(true, "3D000", is_missing("database", command.name));
   }
-  const auto forget = [&](std::vector<sql::SessionDefaults>& known) {
-    std::erase_if(known, [&](const sql::SessionDefaults& one) { return one.database == command.name; });
-  };
-  if (state().environment.cluster != nullptr) must(sql::change_defaults(*state().environment.cluster, std::nullopt, forget));
 }
 
 bool ClusterDefiner::exists(const std::string& database) const {

@@ -139,6 +139,13 @@ Result<uint64_t> move_name(env::Meta& meta, std::string_view name, std::string_v
   if (!taken) return std::unexpected(taken.error());
   if (taken->kind != DatabaseKind::dropped) return fail(Code::exists, fmt::format("database \"{}\" already exists", new_name));
   if (auto unused = check_unused(meta, from->number, name); !unused) return std::unexpected(unused.error());
+  // A DROP that has erased the head must still find the database under its name.
+  const Bytes head = DatabaseMeta{meta, from->number}.outside(SchemaStore::version_key);
+  const auto schema = meta.range(head, {});
+  if (!schema) return std::unexpected(schema.error());
+  if (schema->entries.empty())
+    return fail(Code::try_again, fmt::format("database \"{}\" is being dropped", name), "if that DROP has failed, repeat it");
+  also.compares.push_back({head, schema->entries.front().mod_revision});
   also.compares.push_back({name_key(name), from->revision});
   also.compares.push_back({name_key(new_name), to->mod_revision});
   also.ops.push_back(meta_put(name_key(name), codec::encode(DatabaseRecord{DatabaseKind::dropped, from->number})));
@@ -147,6 +154,25 @@ Result<uint64_t> move_name(env::Meta& meta, std::string_view name, std::string_v
   if (!renamed) return std::unexpected(renamed.error());
   if (!renamed->succeeded) return changed_meanwhile();
   return from->number;
+}
+
+/// Writes `ops` unless the name has changed since it was `seen`. Its settings go in the same write, because another database may
+/// have the name right afterwards.
+Result<void> write_and_forget_settings(env::Meta& meta, const std::string& name, Revision seen,
+                                       const std::vector<env::MetaOp>& ops) {
+  constexpr int attempts_max = 20;  // any change of the cluster's settings fails one
+  for (int attempt = 0; attempt < attempts_max; ++attempt) {
+    AlsoInMeta write{{{name_key(name), seen}}, ops};
+    // A rename first erases the settings of the new name, so one to the same name leaves none.
+    if (auto added = add_renamed_defaults(meta, name, name, write); !added) return added;
+    const auto written = meta.txn(std::move(write.compares), std::move(write.ops));
+    if (!written) return std::unexpected(written.error());
+    if (written->succeeded) return {};
+    const auto entry = read_name(meta, name);
+    if (!entry) return std::unexpected(entry.error());
+    if (entry->mod_revision != seen) break;
+  }
+  return changed_meanwhile();
 }
 
 }  // namespace
@@ -243,7 +269,9 @@ Result<void> Databases::drop(std::string_view name) {
   if (!schema) return std::unexpected(schema.error());
   if (!schema->entries.empty()) {
     // Without its head no gateway opens it any more; one that was faster is seen now.
-    const auto closed = meta_.txn({{head, schema->entries.front().mod_revision}}, {meta_erase(head)});
+    // The name is compared too, because a database that was renamed meanwhile must keep its head.
+    const auto closed =
+        meta_.txn({{head, schema->entries.front().mod_revision}, {name_key(name), record->revision}}, {meta_erase(head)});
     if (!closed) return std::unexpected(closed.error());
     if (!closed->succeeded) return changed_meanwhile();
     if (auto free = in_use(); !free) {
@@ -253,15 +281,13 @@ Result<void> Databases::drop(std::string_view name) {
   }
   const Bytes all = own.outside({});
   const env::KeySpan numbers = GivenNumbers::span(record->number << ids_log2, (record->number + 1) << ids_log2);
-  const auto dropped = meta_.txn(
-      {{name_key(name), record->revision}},
+  return write_and_forget_settings(
+      meta_, std::string{name}, record->revision,
       {meta_put(name_key(name), codec::encode(DatabaseRecord{DatabaseKind::dropped, record->number})),
        meta_erase(all, prefix_end(all)), erase_place_rules(rows_of(record->number)),
        meta_erase(size_refused_prefix + proto::meta_id(record->number)), SchemaStore::drop_span(rows_of(record->number), 0),
        SchemaStore::drop_span(numbers, 0), SchemaStore::drop_span(DatabaseNumbers::span(record->number), 0),
        SchemaStore::drop_span(SchemaCopy::span(record->number), 0)});
-  if (!dropped) return std::unexpected(dropped.error());
-  return dropped->succeeded ? Result<void>{} : changed_meanwhile();
 }
 
 Result<uint64_t> find_database_number(env::Meta& meta, std::string_view name) {

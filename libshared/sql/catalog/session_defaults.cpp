@@ -158,7 +158,10 @@ Result<void> add_restored_defaults(env::Meta& meta, const std::vector<SessionDef
                                    const Access& roles, AlsoInMeta& write) {
   const auto fill = [&](std::vector<SessionDefaults>& all) {
     for (const SessionDefaults& one : saved) {
-      SessionDefaults& entry = defaults_for(all, name, DefaultsRole::named(one.role, &roles));
+      const DefaultsRole role = DefaultsRole::named(one.role, &roles);
+      // The settings of a role that is gone would pass to the next one of its name.
+      if (one.role_id != everybody && role.id == everybody) continue;
+      SessionDefaults& entry = defaults_for(all, name, role);
       for (const auto& [setting, value] : std::exchange(entry.settings, one.settings)) entry.set(setting, value);
     }
   };

@@ -6,6 +6,7 @@
 #include "codec/archive.hpp"
 #include "env/dropped.hpp"
 #include "sql/catalog/rename_database.hpp"
+#include "sql/catalog/schema_store.hpp"
 #include "unit/sql/database.hpp"
 
 using namespace ddb;
@@ -153,4 +154,34 @@ TEST_CASE("a renamed database has its rows, and the old name means nothing") {
   CHECK(databases.find("kept")->record.number == number);
   Opened kept{database, number};
   CHECK(test::run(*kept.session(), "SELECT a FROM t") == "1\n");
+}
+
+TEST_CASE("of a DROP and a RENAME of one database exactly one succeeds, before whichever request the other comes") {
+  for (const bool drop_is_first : {true, false}) {
+    bool has_raced = true;
+    for (int before = 1; has_raced; ++before) {
+      CAPTURE(drop_is_first);
+      CAPTURE(before);
+      test::MemoryMeta meta;
+      Databases databases{meta};
+      REQUIRE(databases.create("x"));
+      sql::DatabaseMeta own{meta, databases.find("x")->record.number};
+      bool dropped = false, renamed = false;
+      const auto run = [&](bool drops) {
+        if (drops) dropped = databases.drop("x").has_value();
+        else renamed = sql::rename_database(meta, "x", "y").has_value();
+      };
+      int requests = 0;
+      meta.on_request = [&](const char*) -> Result<void> {
+        if (++requests == before) run(!drop_is_first);
+        return {};
+      };
+      run(drop_is_first);
+      meta.on_request = nullptr;
+      has_raced = requests >= before;
+      CHECK(dropped != renamed);
+      CHECK(*databases.has("y") == renamed);
+      CHECK(own.range(sql::SchemaStore::version_key, {}).has_value() == renamed);
+    }
+  }
 }
