@@ -85,6 +85,14 @@ test_expect_success 'J42: damage in an older chain, or in a copy, begins no othe
 	test_expect_code 65 env DDB_CERTS=missing ddb-backup verify verify 2>err && grep "could not be told" err
 '
 
+test_expect_success 'J42: a damaged backup in a named pipe is read once' '
+	ddb-backup full --rate 0 - >piped && spoil piped && mkfifo pipe &&
+	for check in verify rehearse; do
+		{ timeout 60 dd if=piped of=pipe 2>/dev/null & } && test_expect_code 65 timeout 60 ddb-backup $check pipe || return
+		wait $! || true
+	done
+'
+
 has_follow_files() {
 	write && test "$(find s3/shop/live -name '*.follow' | wc -l)" -gt 0
 }

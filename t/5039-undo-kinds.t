@@ -96,10 +96,7 @@ EOF
 
 test_expect_success 'J41: a partition beside a default one returns with all that was its own' '
 	pg "$(cat sale.sql)" && undo && state >expected &&
-	{
-		for name in sales_low sales_high sales_rest sales; do echo "DROP TABLE $name CASCADE" && echo "TRUNCATE $name"; done &&
-			echo "DROP TABLE sales_high; CREATE TABLE sales_high PARTITION OF sales FOR VALUES FROM (10) TO (100)"
-	} | each_is_undone 9
+	for name in sales_low sales_high sales_rest sales; do echo "DROP TABLE $name CASCADE" && echo "TRUNCATE $name"; done | each_is_undone 8
 '
 
 # is_refused PATTERN: the last undo.
@@ -144,6 +141,28 @@ test_expect_success 'rows that a CHECK would not take now, and an index of docum
 
 test_expect_success 'DROP DATABASE' '
 	main -c "DROP DATABASE shop WITH (FORCE)" && undo && state >actual && test_cmp expected actual
+'
+
+# keyless NAME: a partitioned table without a primary key.
+keyless() {
+	pg "CREATE TABLE $1 (k int, v int) PARTITION BY LIST (k)" -c "CREATE TABLE ${1}1 PARTITION OF $1 FOR VALUES IN (1)" \
+		-c "CREATE TABLE ${1}2 PARTITION OF $1 FOR VALUES IN (2)"
+}
+truncations() { # PARTITION
+	learn && jq -r 'select(.event == "truncate") | .object' history.json | grep -cx "$1"
+}
+
+test_expect_success 'a partition is listed as truncated only if its rows went' '
+	keyless kept && pg "INSERT INTO kept VALUES (1, 1), (2, 2)" &&
+	pg "BEGIN; ALTER TABLE kept DETACH PARTITION kept1; ALTER TABLE kept ATTACH PARTITION kept1 FOR VALUES IN (1); COMMIT" &&
+	pg "ALTER TABLE kept ALTER COLUMN v TYPE bigint" && test "$(truncations kept1)" = 0 &&
+	pg "TRUNCATE kept1" && test "$(truncations kept1)" = 1
+'
+
+test_expect_success 'J19: another table of the same name without a key takes the saved rows only while it is empty' '
+	keyless anew && pg "INSERT INTO anew VALUES (1, 1), (1, 2), (2, 3), (2, 4)" && learn && pg "DROP TABLE anew" &&
+	keyless anew && pg "INSERT INTO anew VALUES (1, 5), (2, 6)" && learn && is_refused "not the one that was saved.*--as" &&
+	pg "TRUNCATE anew" && sh -e undo.sh && test "$(pg "SELECT v FROM anew ORDER BY 1" | xargs)" = "1 2 3 4"
 '
 
 test_done

@@ -31,11 +31,11 @@ Result<std::vector<DamagedChain>> find_damaged_chains(Archive& archive) {
   return damaged;
 }
 
-Result<std::vector<DamagedChain>> chain_in_use(Archive& archive, const Error& why) {
-  const auto parts = archive.list();
-  if (!parts) return std::unexpected(parts.error());
+std::vector<DamagedChain> chain_in_use(const Archive& archive, const Parts& listed, const Error& why) {
   if (!archive.timeline()) return {};
-  return std::vector{DamagedChain{*archive.timeline(), newest_full_moment(*parts), why}};
+  const Parts parts = parts_of(listed, *archive.timeline());
+  if (parts.empty()) return {};
+  return {DamagedChain{*archive.timeline(), newest_full_moment(parts), why}};
 }
 
 Result<bool> report_damage(Connection& connection, Storage& storage, const std::vector<DamagedChain>& chains) {

@@ -19,8 +19,9 @@ struct DamagedChain {
 /// because no new backup would mend them. Errors: of Storage.
 Result<std::vector<DamagedChain>> find_damaged_chains(Archive& archive);
 
-/// The newest chain of the timeline that the archive has in use, for a caller that knows of damage there. Errors: of Storage.
-Result<std::vector<DamagedChain>> chain_in_use(Archive& archive, const Error& why);
+/// The newest chain of the timeline that the archive has in use, for a caller that has met damage there. `listed` are the files
+/// from before it began to read, so that a full backup that has appeared since is not blamed.
+std::vector<DamagedChain> chain_in_use(const Archive& archive, const Parts& listed, const Error& why);
 
 /// Has the cluster warn, and begin a new chain, if it continues one of these in `storage`. False: it does not. Errors: of the cluster.
 Result<bool> report_damage(Connection& connection, Storage& storage, const std::vector<DamagedChain>& chains);

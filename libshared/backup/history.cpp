@@ -99,10 +99,7 @@ class Comparison {
       if (!stays && is_there(trigger.table) && is_there(descriptor_of(trigger).relation))
         add(Loss::Kind::trigger, trigger.name).definition = trigger.sql;
     }
-    for (const auto& [id, view] : was_.views) {
-      if (view.kind() == sql::ObjectKind::partition && !is_.views.contains(id) && sql::Partition::find(is_, view.name))
-        add(Loss::Kind::rows, view.name).restore = {view.name};
-    }
+    // A partition with a new id may have all its rows, as after DETACH and ATTACH, so only the journal's `emptied` lists those.
     add_relations(with_rows);
   }
 

@@ -79,6 +79,16 @@ class SavedRows {
     return done ? Result<void>{} : std::unexpected(done.error().error);
   }
 
+  /// Without a key, rows are told apart by their rowids, and those of another table say nothing about the saved rows.
+  Result<void> check_rowids(sql::Session& session) const {
+    if (!saved_.primary_key.empty() || saved_.id == present_.id) return {};
+    const auto found = session.execute(fmt::format("SELECT 1 FROM main.{} LIMIT 1", sql::quote_name(present_.name)));
+    if (!found) return std::unexpected(found.error().error);
+    if (found->rows == 0) return {};
+    return fail(Code::refused, "table " + present_.name + " is not the one that was saved, and has rows but no primary key",
+                "no row was added: restore it beside the present one with --as, and choose its rows by hand");
+  }
+
   /// OR ABORT, because the table's own ON CONFLICT REPLACE would delete a newer row.
   std::string insert_text() const {
     std::vector<std::string> names, values, conditions;
@@ -157,6 +167,7 @@ class Refill {
     auto done = Result<void>{};
     for (auto rows = saved_.begin(); done && rows != saved_.end(); ++rows) done = run_all(rows->selection_texts());
     if (done) done = run_all({"BEGIN", "PRAGMA defer_foreign_keys = ON"});
+    for (auto rows = saved_.begin(); done && rows != saved_.end(); ++rows) done = rows->check_rowids(session_);
     if (done) done = job_.prepare(session_);
     if (!done) return std::unexpected(done.error());
     uint64_t count = 0, bytes = 0;

@@ -569,7 +569,7 @@ Result<Restored> restore_tables(Connection& connection, Archive& archive, const 
                       {*number, std::move(refilled), std::move(fitted->wanted_rows),
                        std::bind_front(&PartitionReturn::define, &partitions), std::bind_front(&SizeWatch::add, &size)});
   if (!added && publishes)
-    connection.note("the tables that did not exist are restored; the same command can be run again for the others");
+    connection.note("the tables that did not exist are restored; the same command can be run again with only the others");
   if (!added) return std::unexpected(added.error());
   for (const std::string& warning : *warnings) connection.note(warning);
   restored.added_rows = *added;

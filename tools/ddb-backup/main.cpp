@@ -61,8 +61,7 @@ Result<std::shared_ptr<backup::Storage>> open_bucket(const Arguments& arguments)
   return fail(Code::usage, "--endpoint and --part-size are options of a bucket", "name one as s3://bucket/prefix");
 }
 
-Result<backup::Archive> open_archive(const Arguments& arguments) {
-  const auto keys = backup::read_private_keys(arguments.keys);
+Result<backup::Archive> open_archive(const Arguments& arguments, const Result<backup::PrivateKeys>& keys) {
   const auto storage = keys ? open_bucket(arguments) : std::unexpected(keys.error());
   if (!storage) return std::unexpected(storage.error());
   auto archive = *storage ? backup::Archive{*storage, *keys} : backup::Archive::open(arguments.path, *keys);
@@ -71,6 +70,10 @@ Result<backup::Archive> open_archive(const Arguments& arguments) {
   if (!timeline) return fail(Code::usage, arguments.timeline + " is not the name of a timeline", "ddb-backup list shows them");
   if (auto found = archive->use_timeline(*timeline); !found) return std::unexpected(found.error());
   return archive;
+}
+
+Result<backup::Archive> open_archive(const Arguments& arguments) {
+  return open_archive(arguments, backup::read_private_keys(arguments.keys));
 }
 
 /// J31: among several timelines, takes the one that the cluster writes, or else the one that has the moment, and says so.
@@ -198,12 +201,12 @@ Result<void> show(cli::Context& context, const Arguments& arguments,
 }
 
 /// J42: tells the cluster if `why` is damage, and adds to its hint what has come of that. `find` gets an archive that no other
-/// connection has used.
-void tell_cluster(cli::Context& context, const Arguments& arguments, Error& why,
+/// connection has used. Only for a directory or a bucket, and with the keys that were read, because a pipe cannot be read twice.
+void tell_cluster(cli::Context& context, const Arguments& arguments, const backup::PrivateKeys& keys, Error& why,
                   const std::function<Result<std::vector<backup::DamagedChain>>(backup::Archive&)>& find) {
   if (why.code != Code::bad_data) return;
   const auto add = [&](const std::string& outcome) { why.hint += (why.hint.empty() ? "" : "; ") + outcome; };
-  auto archive = open_archive(arguments);
+  auto archive = open_archive(arguments, keys);
   auto storage = open_bucket(arguments).value_or(nullptr);
   if (!archive || !archive->has_timelines()) return;
   if (!storage) storage = std::make_shared<backup::LocalStorage>(arguments.path);
@@ -220,9 +223,11 @@ void tell_cluster(cli::Context& context, const Arguments& arguments, Error& why,
 }
 
 Result<void> verify(cli::Context& context, const Arguments& arguments) {
-  auto archive = open_archive(arguments);
-  auto parts = archive ? archive->verify() : std::unexpected(archive.error());
-  if (!parts) tell_cluster(context, arguments, parts.error(), backup::find_damaged_chains);
+  const auto keys = backup::read_private_keys(arguments.keys);
+  auto archive = open_archive(arguments, keys);
+  if (!archive) return std::unexpected(archive.error());
+  auto parts = archive->verify();
+  if (!parts && archive->has_timelines()) tell_cluster(context, arguments, *keys, parts.error(), backup::find_damaged_chains);
   if (!parts) return std::unexpected(parts.error());
   if (!arguments.is_quiet) print(context.out(), *parts);
   if (archive->has_opaque() && !arguments.is_quiet)
@@ -270,23 +275,16 @@ Result<void> restore(cli::Context& context, const Arguments& arguments) {
   });
 }
 
-/// Of a rehearsal that has found damage. That of an earlier moment may lie in an older chain.
-Result<std::vector<backup::DamagedChain>> chains_after_rehearsal(const Arguments& arguments, backup::Archive& archive,
-                                                                 const Error& why) {
-  if (!arguments.to.empty()) return backup::find_damaged_chains(archive);
-  const auto parts = archive.list();
-  const auto timeline = parts ? backup::choose_timeline(*parts, {}, archive.name()) : std::unexpected(parts.error());
-  const auto used = timeline ? archive.use_timeline(*timeline) : std::unexpected(timeline.error());
-  return used ? backup::chain_in_use(archive, why) : std::unexpected(used.error());
-}
-
 Result<void> rehearse(cli::Context& context, const Arguments& arguments) {
-  auto archive = open_archive(arguments);
+  const auto keys = backup::read_private_keys(arguments.keys);
+  auto archive = open_archive(arguments, keys);
   if (!archive) return std::unexpected(archive.error());
+  backup::Parts listed;
   const auto job = [&](backup::Connection& connection) -> Result<void> {
     archive->attach(connection);
     const auto at = backup::read_moment(connection, "--to", arguments.to);
     const auto settled = at ? settle_timeline(connection, *archive, *at) : std::unexpected(at.error());
+    if (settled && archive->has_timelines()) listed = archive->list().value_or(backup::Parts{});
     const auto done = settled ? backup::rehearse(connection, *archive, *at) : std::unexpected(settled.error());
     if (!archive->damaged().empty()) {
       const Error& why = archive->damaged().rbegin()->second;
@@ -305,9 +303,12 @@ Result<void> rehearse(cli::Context& context, const Arguments& arguments) {
     scratch.set_directory(path + "/data");
     return scratch.run(context, true, job);
   });
-  if (!done)
-    tell_cluster(context, arguments, done.error(),
-                 [&](backup::Archive& fresh) { return chains_after_rehearsal(arguments, fresh, done.error()); });
+  if (done || !archive->has_timelines()) return done;
+  tell_cluster(context, arguments, *keys, done.error(), [&](backup::Archive& fresh) -> Result<std::vector<backup::DamagedChain>> {
+    // Damage before an earlier moment may lie in an older chain.
+    if (!arguments.to.empty()) return backup::find_damaged_chains(fresh);
+    return backup::chain_in_use(*archive, listed, done.error());
+  });
   return done;
 }
 
