@@ -29,7 +29,7 @@ enum class BackupMode : uint8_t { once = 0, follow = 1, service = 2 };
 struct BackupReport {
   std::string destination{};  // as `ddb-backup forget` takes it, on any machine
   BackupMode mode = BackupMode::once;
-  uint64_t every_ms = 0;   // between two increments, unless the mode is `once`
+  uint64_t every_ms = 0;   // between two increments; in the mode `once`, the longest pause between two backups so far
   Timestamp began{};       // when the report was first written
   BackupStep increment{};  // `succeeded` of these two is the moment up to which all commits were saved
   BackupStep full{};
