@@ -253,9 +253,9 @@ bool is_built_in_better(Binder& binder, std::string_view name, const Callee& cal
 }
 
 /// Whether a function outranks the best one of an earlier schema on the path. Being variadic is no disadvantage between schemas.
-/// A stored text, such as the DEFAULT of an argument, has the functions of public without their schema, and goes on meaning them.
+/// A stored text, such as a function's body, has the functions of public without their schema, and goes on meaning them.
 bool outranks_earlier(const Binder& binder, const Callee& earlier, int its_fit, int fit) {
-  const bool is_stored = binder.context.is_stored() || dynamic_cast<const GivenValues*>(binder.variables) != nullptr;
+  const bool is_stored = binder.context.is_stored() || binder.variables != nullptr;
   const bool is_bound = is_stored && its_fit >= -1 && place_of(binder.context.schema, earlier.stored_name()).schema == "public";
   return !is_bound && fit > its_fit + 1;
 }
