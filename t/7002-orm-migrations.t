@@ -83,11 +83,15 @@ else
 	test_skip 'Rails' 'no ActiveRecord: install ruby-activerecord and ruby-pg'
 fi
 
-test_expect_success 'a second foreign key without a name does not wait for its own lock' '
-	sql -c "SET statement_timeout = 60000" -c "CREATE TABLE one_parent (id int PRIMARY KEY)" \
-		-c "CREATE TABLE other_parent (id int PRIMARY KEY)" -c "CREATE TABLE of_two (x int REFERENCES one_parent)" \
-		-c "ALTER TABLE of_two ADD FOREIGN KEY (x) REFERENCES other_parent" -c "ALTER TABLE of_two DROP CONSTRAINT of_two_x_fkey1"
-'
+if command -v psql >/dev/null; then
+	test_expect_success 'a second foreign key without a name does not wait for its own lock' '
+		psql --no-psqlrc --set=ON_ERROR_STOP=1 -c "SET statement_timeout = 60000" -c "CREATE TABLE one_parent (id int PRIMARY KEY)" \
+			-c "CREATE TABLE other_parent (id int PRIMARY KEY)" -c "CREATE TABLE of_two (x int REFERENCES one_parent)" \
+			-c "ALTER TABLE of_two ADD FOREIGN KEY (x) REFERENCES other_parent" -c "ALTER TABLE of_two DROP CONSTRAINT of_two_x_fkey1"
+	'
+else
+	test_skip 'a second foreign key without a name' 'no psql: install postgresql-client'
+fi
 
 test_expect_success 'the gateway goes' 'test_stop gateway'
 test_done
