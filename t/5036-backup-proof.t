@@ -67,7 +67,7 @@ test_expect_success 'J21: increments account for the rows of each moment, also a
 '
 
 test_expect_success 'J21: a count that differs is named, and no increment follows it' '
-	edit_counts raise later/*.full && test_expect_code 65 ddb-backup rehearse --scratch scratch later 2>err &&
+	edit_counts raise later/*.full && test_expect_code 65 env -u DDB_ORACLE ddb-backup rehearse --scratch scratch later 2>err &&
 	grep "has 20 rows of table log, and the nodes counted 21" err && is_tidy &&
 	ddb-backup incr later 2>err && grep "rows of table log.*taking a full backup" err && rehearses 26 later
 '
