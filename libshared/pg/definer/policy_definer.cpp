@@ -39,7 +39,7 @@ std::string with_schemas(const std::string& expression, const std::string& table
         .value_or(sql::Edits{query})
         .apply(begin, query.size() - tail);
   };
-  const std::string found = resolved(path);
+  std::string found = resolved(path);
   if (found == resolved({})) return expression;
   // What is refused as it was written must not pass with other names, such as a function's namesake.
   if (auto written = bound(query); !written && bound(policy_query(schema, table, found))) must(unplaced(std::move(written)));
