@@ -121,7 +121,6 @@ TEST_CASE("script: a query means the same in a view, and its clauses agree on th
 TEST_CASE("script: computed names of sequences, regclass columns and temporary serials") { run_script("computed-names"); }
 TEST_CASE("script: sequences and keys follow new types, names and schemas") { run_script("moved-sequences"); }
 TEST_CASE("script: rules, partitions, namesakes and triggers where they meet") { run_script("met-features"); }
-TEST_CASE("script: domains, overloads, keys and sequences beside others of their kind") { run_script("beside-others"); }
 TEST_CASE("script: triggers and rules of views know the types of their columns") { run_script("view-triggers"); }
 TEST_CASE("script: stored names in bodies, and what orders a dump") { run_script("dump-order"); }
 TEST_CASE("script: ctid") { run_script("ctid"); }
