@@ -59,6 +59,8 @@ std::string create_rule(const sql::Trigger& rule, const sql::RuleSource& source,
                      actions.empty() ? "NOTHING" : (actions.size() == 1 ? list : "( " + list + ";\n)"));
 }
 
+}  // namespace
+
 bool has_valid_source(const sql::Trigger& rule, const sql::Schema& schema, const Zone& zone) {
   if (!descriptor_of(rule).rule) return false;
   const std::string text = create_rule(rule, *descriptor_of(rule).rule, schema);
@@ -69,7 +71,13 @@ bool has_valid_source(const sql::Trigger& rule, const sql::Schema& schema, const
   return again && sql::have_same_steps(*again, rule.sql);
 }
 
-}  // namespace
+std::string rule_from_source(const sql::Trigger& rule, const sql::RuleSource& source, Reading reading) {
+  const std::string text = create_rule(rule, source, reading.schema);
+  reading.text = text;
+  const Tree tree = must(Tree::of(text));
+  const std::string trigger = translated_rule(read_rule(tree.root(), rule.table, reading), reading);
+  return sql::placed_trigger(source.added_to(trigger), rule.table, descriptor_of(rule).marks);
+}
 
 std::string stored_rule(std::string_view name, std::string_view table) { return fmt::format("rule {} on {}", name, table); }
 

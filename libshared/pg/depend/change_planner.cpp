@@ -37,6 +37,9 @@ class ChangePlanner {
  private:
   /// What happens to a dependent that has some reference to the changed object.
   Fate fate_of(const Dependent& one, const Change& change) const {
+    // The rule itself is an unbound dependent, which decides on refusals and drops. These are only the parts of its source.
+    if (one.kind == Part::rule && one.form == Dependent::Form::source)
+      return change.verb == Verb::rename || change.verb == Verb::extend ? Fate::refresh : Fate::keep;
     const bool is_hit = std::ranges::any_of(one.text.references, [&](const sql::Reference& use) { return change.hits(use); });
     if (!is_hit || change.verb == Verb::extend) return beside_change(one, change);
     if (change.verb == Verb::overload) return on_overload(one);

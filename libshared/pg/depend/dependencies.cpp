@@ -9,7 +9,9 @@
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/refusals.hpp"
+#include "pg/define/rule_text.hpp"
 #include "pg/depend/mentions.hpp"
+#include "pg/depend/rule_parts.hpp"
 #include "pg/depend/unbound.hpp"
 #include "pg/parse/layout.hpp"
 #include "pg/translate/command_words.hpp"
@@ -155,6 +157,27 @@ void add_foreign_keys(const sql::Table& table, const sql::Schema& schema, std::v
     for (const size_t place : keys[i].mismatch ? std::vector<size_t>{} : keys[i].parent_columns)
       references.push_back({Use::column, parent->name, parent->columns[place].name, parent->columns[place].name});
   }
+}
+
+/// The SQL of a rule or of a trigger in SQLite's dialect, and the parts of a source that still means that SQL.
+std::vector<Dependent> read_rule(const sql::Trigger& trigger, const Reading& reading) {
+  Dependent part{.kind = Part::rule,
+                 .holder = trigger.name,
+                 .owner = trigger.table,
+                 .name = trigger.name,
+                 .form = Dependent::Form::unbound,
+                 .text = {"", suggested_references(trigger.sql, trigger.table, reading.schema)},
+                 .is_rule = trigger.identity.kind == sql::ObjectKind::rule};
+  std::vector out{part};
+  if (!define::has_valid_source(trigger, reading.schema, reading.zone)) return out;
+  part.form = Dependent::Form::source;
+  const auto texts = bound_rule_parts(*descriptor_of(trigger).rule, trigger.table, reading);
+  for (const sql::BoundText& text : texts.value_or(std::vector<sql::BoundText>{})) {
+    part.text = text;
+    if (!text.source.empty()) out.push_back(part);
+    ++part.number;
+  }
+  return out;
 }
 
 /// Whether a function, a type or an array may yield rows of the relation, whose columns a policy then sees without naming it.
@@ -313,14 +336,7 @@ Dependent Dependencies::read_routine(const sql::SchemaObject& view) const {
 
 std::vector<Dependent> Dependencies::read(const sql::Trigger& trigger) const {
   if (trigger_command(trigger)) return {read_trigger(trigger)};
-  if (!sql::SecurityNote::of(trigger))
-    return {{.kind = Part::rule,
-             .holder = trigger.name,
-             .owner = trigger.table,
-             .name = trigger.name,
-             .form = Dependent::Form::unbound,
-             .text = {"", suggested_references(trigger.sql, trigger.table, schema())},
-             .is_rule = trigger.identity.kind == sql::ObjectKind::rule}};
+  if (!sql::SecurityNote::of(trigger)) return read_rule(trigger, reading_);
   std::vector<Dependent> out;
   const sql::Table* const table = schema().find_table(trigger.table);
   for (const sql::Policy& policy : sql::policies_of(stored_, trigger.table)) {

@@ -42,7 +42,7 @@ struct Dependent {
   std::string holder = {};  // the stored name of the table, view or trigger whose text has it
   std::string owner = {};   // the object that it is, or is dropped with
   std::string name = {};    // of a part of that object
-  size_t number = 0;        // among the expressions of an index or a policy
+  size_t number = 0;        // among the expressions of an index or a policy, or the parts of a rule
   Form form = Form::source;
   sql::BoundText text = {};
   std::string damage = {};   // why it is unbound, if that is not its dialect

@@ -99,6 +99,10 @@ class MentionKeys {
   explicit MentionKeys(const sql::Trigger& trigger) {
     add_sql(trigger.sql);
     if (const auto& function = descriptor_of(trigger).function) add_source("", function->source);
+    if (const auto& rule = descriptor_of(trigger).rule) {
+      add_source(expression_head, rule->condition);
+      for (const std::string& action : rule->actions) add_source("", action);
+    }
     if (const auto policy = sql::Policy::of(trigger))
       add_source(expression_head, policy->visible), add_source(expression_head, policy->check);
   }

@@ -9,7 +9,9 @@
 #include "pg/define/create_index.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/partition_table.hpp"
+#include "pg/define/rule_text.hpp"
 #include "pg/define/stored_expression.hpp"
+#include "pg/depend/rule_parts.hpp"
 #include "pg/depend/unbound.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/translate/expression_words.hpp"
@@ -48,20 +50,6 @@ std::string with_sequences_renamed(std::string_view text, const Dependent& one, 
     edits.replace(literal.offset, literal.offset + size, sql::quote_text(shown_identifier(use->object)));
   }
   return edits.apply().substr(head.size());
-}
-
-/// The same of a rule, in its SQL and in the source that it keeps.
-std::string with_sequences_renamed(const sql::Trigger& rule, const Dependent& one) {
-  std::string text = with_sequences_renamed(rule.sql, one);
-  const auto& source = descriptor_of(rule).rule;
-  if (!source) return text;
-  sql::RuleSource renamed{.condition = with_sequences_renamed(source->condition, one, expression_head)};
-  for (const std::string& action : source->actions) renamed.actions.push_back(with_sequences_renamed(action, one));
-  if (renamed.condition == source->condition && renamed.actions == source->actions) return text;
-  // The source and the marks stand between the last step and END.
-  const sql::ParsedStatement s = sql::parse_statement(text);
-  const std::string bare = text.substr(0, s.tokens.at(s.tokens.size() - 2).end()) + " END";
-  return sql::placed_trigger(renamed.added_to(bare), rule.table, descriptor_of(rule).marks);
 }
 
 /// Changes a copy of the schema in two passes: first all names, and then the translations, which read these.
@@ -196,7 +184,7 @@ class Reprinter {
       case Part::domain:
         return void(view_of(one).sql = Domain{view_of(one).name, printed(one, Spelling::stored, domain_head)}.create_text());
       case Part::trigger: return print_trigger(one);
-      case Part::rule: return print_rule(one);
+      case Part::rule: return one.form == Dependent::Form::unbound ? print_rule(one) : print_rule_part(one);
       case Part::policy: return print_policy(one);
       case Part::column: return print_column(one);
       case Part::default_value:
@@ -211,6 +199,7 @@ class Reprinter {
   void translate(const ChangePlan::Step& step) {
     const Dependent& one = step.dependent;
     if (one.kind == Part::view && one.form != Dependent::Form::unbound) translate_query(one);
+    if (one.kind == Part::rule && one.form != Dependent::Form::unbound) translate_rule(one);
     if (one.kind == Part::default_value && Partition::find(before_, one.holder)) translate_own_default(one);
     else if (one.kind >= Part::default_value && one.kind <= Part::index) translate_expression(step);
   }
@@ -278,11 +267,29 @@ class Reprinter {
   /// Its stored name ends in that of its relation.
   void print_rule(const Dependent& one) {
     std::string& text = trigger_of(one).sql;
-    text = with_sequences_renamed(trigger_of(one), one);
+    text = with_sequences_renamed(text, one);
     rename_tokens(text);
     if (!one.is_rule) return;
     const std::string name = fmt::format("rule {} on {}", trigger_of(one).identity.name, plan_.new_name(one.owner));
     replace_part(text, sql::parse_statement(text).at(2), sql::quote_name(name));
+  }
+
+  void print_rule_part(const Dependent& one) {
+    const uint64_t id = trigger_of(one).id;
+    sql::RuleSource& source = rules_.try_emplace(id, descriptor_of(before_.triggers.at(id)).rule.value()).first->second;
+    if (one.number == 0) source.condition = printed(one, Spelling::qualified, expression_head);
+    else source.actions.at(one.number - 1) = printed_text(one.text, *seen_);
+  }
+
+  /// The translator lets unknown names pass, so the source is bound first.
+  void translate_rule(const Dependent& one) {
+    const auto source = rules_.extract(trigger_of(one).id);
+    if (!source) return;  // another of its parts has done this
+    sql::Trigger rule = before_.triggers.at(source.key());
+    rule.table = plan_.new_name(one.owner);
+    const std::vector<std::string> callees = callees_in(trigger_of(one).sql);
+    (void)must(bound_rule_parts(source.mapped(), rule.table, reading_of(&callees)));
+    trigger_of(one).sql = define::rule_from_source(rule, source.mapped(), reading_of(&callees));
   }
 
   void print_policy(const Dependent& one) {
@@ -366,6 +373,7 @@ class Reprinter {
   std::shared_ptr<const sql::Schema> seen_;            // after_ when the pass began, with partitions as tables
   std::set<uint64_t> rebuilt_;                         // indexes
   std::map<uint64_t, std::set<std::string>> relaxed_;  // names of CHECKs, by table
+  std::map<uint64_t, sql::RuleSource> rules_;          // printed and not yet translated, by trigger
   Reprint out_;
 };
 

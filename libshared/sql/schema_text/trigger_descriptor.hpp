@@ -32,7 +32,7 @@ struct FunctionTrigger {
   bool operator==(const FunctionTrigger&) const = default;
 };
 
-/// The parts of a rule in PostgreSQL's dialect, for catalogs and dumps. Renames leave them as they are.
+/// The parts of a rule in PostgreSQL's dialect, for catalogs and dumps. Only renames in that dialect change them.
 struct RuleSource {
   std::string condition = {};  // empty: none
   std::vector<std::string> actions = {};

@@ -9,6 +9,7 @@
 #include "pg/parse/dialect_marks.hpp"
 #include "pg/query/bind/conversions.hpp"
 #include "pg/query/bind/partitions.hpp"
+#include "pg/query/bind/resolutions.hpp"
 #include "pg/query/bind/sources.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/declarations.hpp"
@@ -186,6 +187,8 @@ ChangedViews bind_changed_relation(Binder& binder, const Node& relation, Change&
   if (own != name) found.rows.name = name;
   if (change.table->text) found.rows.table = 0;
   add_source(binder, std::move(found.rows), relation["alias"], scope);
+  if (context.resolutions != nullptr)  // without an alias, its name qualifies columns as that of a policy's row does
+    context.resolutions->add_relation(relation["alias"] ? &relation : nullptr, own, scope.sources.back());
   return std::move(found.views);
 }
 

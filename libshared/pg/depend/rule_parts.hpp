@@ -1,0 +1,18 @@
+// Binds the condition and the actions of a rule's source, so that they can follow a rename.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "pg/translate/reading.hpp"
+#include "sql/schema_text/reference.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
+
+namespace ddb::pg::depend {
+
+/// Returns the condition behind `expression_head`, and then each action. The condition of a rule that has none is an empty text.
+/// `relation`: the stored name of the rule's table or view. Errors: a name means nothing, as those of the binder.
+SqlResult<std::vector<sql::BoundText>> bound_rule_parts(const sql::RuleSource& source, const std::string& relation,
+                                                        Reading reading);
+
+}  // namespace ddb::pg::depend
