@@ -152,6 +152,7 @@ std::shared_ptr<const Compiled> Compiled::of(std::string_view text, const Scope&
   // The names in a trigger's WHEN, in RETURN and in BEGIN ATOMIC were resolved when they were stored.
   // So neither the caller's search path nor its rights on schemas count.
   const bool is_bound = options.routine == nullptr || has_bound_body(*options.routine);
+  binder.is_bound = is_bound;
   if (is_bound) said = shown_to(said, values.reading({}).schema, {});
   const bool is_definer = options.routine != nullptr && options.routine->definer;
   const auto is_path = [](const auto& setting) { return setting.first == "search_path"; };
@@ -173,7 +174,7 @@ std::shared_ptr<const Compiled> Compiled::of(std::string_view text, const Scope&
   if (auto path = values.reading({}).path; path != reading.path) {
     Compiled unused;
     Binder variables{scope, unused};
-    variables.conflicts = options.conflicts;
+    variables.conflicts = options.conflicts, variables.is_bound = is_bound;
     reading.text = said, reading.variables = &variables, reading.parameters = {}, reading.path = std::move(path);
     if (!host.read(reading)) out->statement->leniencies.add(sql::Leniency::function_schema);
   }

@@ -36,6 +36,7 @@ class Variables {
   virtual std::optional<Value> table(std::string_view /*name*/) { return std::nullopt; }
 
   Conflicts conflicts = Conflicts::error;
+  bool is_bound = true;              // the names of the text were resolved when it was stored; false of a body in quotes
   size_t rows_max = 0;               // that are wanted of a query; zero: all
   std::vector<std::string> outputs;  // told by CALL: for each result the variable that was given for it, or nothing
 };

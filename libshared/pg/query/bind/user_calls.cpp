@@ -16,6 +16,7 @@
 #include "pg/query/tree/constants.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/walk.hpp"
+#include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 
@@ -186,6 +187,8 @@ std::optional<Value> inlined(Binder& binder, const Callee& callee, const std::ve
     if (callee.strict && argument.kind.nullable) lacking.push_back(null_test(as_atom(argument)));
   }
   GivenValues values{place_of(binder.context.schema, callee.name).name, std::move(named)};
+  const auto definition = kept_tree(callee.definition);
+  values.is_bound = definition != nullptr && definition->root().peek("sql_body");
   binder.inlining.push_back(callee.stored_name());
   std::optional<Value> value;
   try {
@@ -252,10 +255,23 @@ bool is_built_in_better(Binder& binder, std::string_view name, const Callee& cal
   return fit < -1 || std::ranges::any_of(signatures_of(name), is_better);
 }
 
+/// The functions that a call may mean. A DEFAULT, a CHECK or a RETURN body was stored with the schema of each function outside
+/// public, so the caller's search path does not count for it. Only the namesakes of built-in functions were left to the path.
+std::vector<Callee> candidates_for(const Binder& binder, const Node& names) {
+  const Context& context = binder.context;
+  if (!context.routines || !names) return {};
+  const std::string_view name = names.back().text();
+  if (binder.variables == nullptr || !binder.variables->is_bound || names.size() > 1 || context.path.empty() || is_built_in(name))
+    return context.routines(names);
+  const auto call = kept_tree(fmt::format("SELECT public.{}()", shown_identifier(name)));
+  auto of_public = call ? context.routines(call->root()["targetList"].at(0)["val"]["funcname"]) : std::vector<Callee>{};
+  return of_public.empty() ? context.routines(names) : of_public;
+}
+
 /// Whether a function outranks the best one of an earlier schema on the path. Being variadic is no disadvantage between schemas.
-/// A stored text, such as a function's body, has the functions of public without their schema, and goes on meaning them.
+/// A stored text, such as a table's CHECK, has the functions of public without their schema, and goes on meaning them.
 bool outranks_earlier(const Binder& binder, const Callee& earlier, int its_fit, int fit) {
-  const bool is_stored = binder.context.is_stored() || binder.variables != nullptr;
+  const bool is_stored = binder.context.is_stored() || (binder.variables != nullptr && binder.variables->is_bound);
   const bool is_bound = is_stored && its_fit >= -1 && place_of(binder.context.schema, earlier.stored_name()).schema == "public";
   return !is_bound && fit > its_fit + 1;
 }
@@ -263,7 +279,7 @@ bool outranks_earlier(const Binder& binder, const Callee& earlier, int its_fit, 
 /// nullopt: no function of a user's has this name, or one of PostgreSQL's fits better.
 std::optional<Choice> choose(Binder& binder, const Node& node, Scope& scope, bool procedure) {
   const Node& names = node["funcname"];
-  std::vector<Callee> candidates = binder.context.routines && names ? binder.context.routines(names) : std::vector<Callee>{};
+  std::vector<Callee> candidates = candidates_for(binder, names);
   if (!candidates.empty() &&
       (node["agg_star"] || node["over"] || node["agg_order"] || node["agg_distinct"] || node["agg_filter"]))
     std::erase_if(candidates, [](const Callee& one) { return !one.aggregate; });
