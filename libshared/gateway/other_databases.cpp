@@ -54,8 +54,10 @@ Result<std::shared_ptr<OpenDatabase>> OtherDatabases::find(const std::string& na
   const uint64_t number = found->record.number;
   if (!opening_) opening_.emplace(room_.options().park);
   std::shared_ptr<OpenDatabase> database;
+  bool has_opened = false;
   const auto open_once = [&]() -> Result<void> {
-    auto opened = open_.contains(number) ? find_open(number) : open(name, number);
+    has_opened = !open_.contains(number);
+    auto opened = has_opened ? open(*found) : find_open(number);
     if (!opened) return std::unexpected(opened.error());
     database = *std::move(opened);  // so that it stays open
     return {};
@@ -63,8 +65,8 @@ Result<std::shared_ptr<OpenDatabase>> OtherDatabases::find(const std::string& na
   while (!open_.contains(number))
     if (const auto opened = opening_->run(open_once, number); !opened) return std::unexpected(opened.error());
   // DB6: `handed_over` begins with the opening, so a name that was read later was read while a rename would have seen this
-  // gateway. Any other is read again.
-  if (open_.at(number).handed_over < asked) {
+  // gateway. The opening has checked its own name. Any other is read again.
+  if (has_opened || open_.at(number).handed_over < asked) {
     open_.at(number).named = asked;
   } else {
     database = find_open(number);
@@ -87,7 +89,9 @@ std::shared_ptr<OpenDatabase> OtherDatabases::find_open(uint64_t number) {
   return held->second.database;
 }
 
-Result<std::shared_ptr<OpenDatabase>> OtherDatabases::open(const std::string& name, uint64_t number) {
+Result<std::shared_ptr<OpenDatabase>> OtherDatabases::open(const sql::NamedDatabase& found) {
+  const std::string& name = found.name;
+  const uint64_t number = found.record.number;
   make_room();
   auto meta = std::make_unique<sql::DatabaseMeta>(room_.meta, number);
   sql::DatabaseMeta* const own = meta.get();
@@ -95,7 +99,9 @@ Result<std::shared_ptr<OpenDatabase>> OtherDatabases::open(const std::string& na
   auto database = std::make_shared<OpenDatabase>(room_.cluster, room_.fibers, std::move(meta), version_key, room_.trouble, name);
   sql::CatalogOptions options = room_.options();
   options.refresh_interval = other_refresh_interval;
+  own->begin_opening(found);
   if (auto opened = database->open(room_.kv, std::move(options)); !opened) return std::unexpected(opened.error());
+  own->end_opening();
   const Instant now = net::Loop::now();
   const auto [held, is_first] = open_.try_emplace(number, Held{database, own, now, now, name, now - sql::database_name_trust});
   DDB_ASSERT(is_first);

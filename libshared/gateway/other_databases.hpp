@@ -63,7 +63,7 @@ class OtherDatabases {
 
     bool is_used() const { return database.use_count() > 1; }
   };
-  Result<std::shared_ptr<OpenDatabase>> open(const std::string& name, uint64_t number);
+  Result<std::shared_ptr<OpenDatabase>> open(const sql::NamedDatabase& found);
   void make_room();
   void close(uint64_t number);
   void close_unused(Duration for_so_long);

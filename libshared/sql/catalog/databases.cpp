@@ -47,6 +47,7 @@ struct GuardedRecord {
 Bytes dropping_key(uint64_t number) { return "dropping/" + proto::meta_id(number); }
 Bytes name_key(std::string_view name) { return Bytes{name_prefix} + Bytes{name}; }
 Bytes prefix_of(uint64_t number) { return "database/" + proto::meta_id(number) + "/"; }
+Bytes opened_key(uint64_t number) { return "activity/opened/" + proto::meta_id(number); }
 
 env::MetaOp meta_put(Bytes key, Bytes value) {
   return {.key = std::move(key), .value = std::move(value), .end = {}, .lease = {}};
@@ -138,6 +139,11 @@ Result<uint64_t> move_name(env::Meta& meta, std::string_view name, std::string_v
   const auto taken = to->mod_revision ? read_record(*to) : Result<DatabaseRecord>{{DatabaseKind::dropped, 0}};
   if (!taken) return std::unexpected(taken.error());
   if (taken->kind != DatabaseKind::dropped) return fail(Code::exists, fmt::format("database \"{}\" already exists", new_name));
+  // DB6: a gateway that opens it after the check changes this key.
+  const auto opened = meta.range(opened_key(from->number), {});
+  if (!opened) return std::unexpected(opened.error());
+  also.compares.push_back(
+      {opened_key(from->number), opened->entries.empty() ? Revision{} : opened->entries.front().mod_revision});
   if (auto unused = check_unused(meta, from->number, name); !unused) return std::unexpected(unused.error());
   // A DROP that has erased the head must still find the database under its name.
   const Bytes head = DatabaseMeta{meta, from->number}.outside(SchemaStore::version_key);
@@ -208,7 +214,7 @@ Result<NamedDatabase> Databases::find(std::string_view name, UnknownName unknown
     if (!record) return std::unexpected(record.error());
     if (record->kind == DatabaseKind::dropped) return is_gone(name);
     if (auto admits = check_admits_clients(meta_, *entry, name); !admits) return std::unexpected(admits.error());
-    return NamedDatabase{std::string{name}, *record};
+    return NamedDatabase{.name = std::string{name}, .record = *record, .revision = entry->mod_revision};
   }
   const DatabaseRecord is_main;
   const auto is_closed = is_standard_name(name) ? Result<bool>{false} : proto::is_strict_cluster(meta_);
@@ -284,7 +290,7 @@ Result<void> Databases::drop(std::string_view name) {
   return write_and_forget_settings(
       meta_, std::string{name}, record->revision,
       {meta_put(name_key(name), codec::encode(DatabaseRecord{DatabaseKind::dropped, record->number})),
-       meta_erase(all, prefix_end(all)), erase_place_rules(rows_of(record->number)),
+       meta_erase(all, prefix_end(all)), meta_erase(opened_key(record->number)), erase_place_rules(rows_of(record->number)),
        meta_erase(size_refused_prefix + proto::meta_id(record->number)), SchemaStore::drop_span(rows_of(record->number), 0),
        SchemaStore::drop_span(numbers, 0), SchemaStore::drop_span(DatabaseNumbers::span(record->number), 0),
        SchemaStore::drop_span(SchemaCopy::span(record->number), 0)});
@@ -314,7 +320,7 @@ Result<void> rename_with_settings(env::Meta& meta, const std::string& name, cons
     AlsoInMeta settings;
     if (auto added = add_renamed_defaults(meta, name, new_name, settings); !added) return added;
     const auto number = move_name(meta, name, new_name, std::move(settings));
-    // DB6: a gateway may have opened it between the check and the write. The rename stands, so this wait cannot fail it.
+    // DB6: a gateway of 0.5.0 may have opened it between the check and the write. The rename stands, so this wait cannot fail it.
     if (number && !check_unused(meta, *number, new_name)) (void)sleep(database_name_trust);
     if (number) return {};
     if (number.error().code != Code::try_again || attempt == attempts_max) return std::unexpected(number.error());
@@ -370,7 +376,16 @@ void DatabaseMeta::add_prefix(std::vector<env::MetaCompare>& compares, std::vect
 
 Result<env::MetaTxnResult> DatabaseMeta::txn(std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops) {
   add_prefix(compares, ops);
-  return meta_.txn(std::move(compares), std::move(ops));
+  if (!opening_) return meta_.txn(std::move(compares), std::move(ops));
+  const NamedDatabase found = *opening_;
+  compares.push_back({name_key(found.name), found.revision});
+  ops.push_back(meta_put(opened_key(found.record.number), {}));
+  auto written = meta_.txn(std::move(compares), std::move(ops));
+  if (!written || written->succeeded) return written;
+  const auto entry = read_name(meta_, found.name);
+  if (!entry) return std::unexpected(entry.error());
+  if (entry->mod_revision == found.revision) return written;
+  return fail(Code::try_again, fmt::format("database \"{}\" was renamed or dropped meanwhile", found.name), "try again");
 }
 
 Result<env::MetaTxnResult> DatabaseMeta::large_txn(std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops) {

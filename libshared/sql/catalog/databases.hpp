@@ -5,6 +5,7 @@
 //   databases/next           the number of the next one: numbers never return
 //   databases/name/<name>    DatabaseRecord
 //   database/<number>/...    what the main one has without that (catalog.hpp)
+//   activity/opened/<number> written when a gateway opens it by its name (DB6)
 //   size_refused/<number>    when its size limit last refused a write, in Unix milliseconds (DB3)
 //
 // DB1. A name under which somebody has worked in the main database means that one for ever: it is neither created nor dropped. Else a
@@ -14,8 +15,10 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/field_list.hpp"
@@ -41,6 +44,7 @@ struct NamedDatabase {
   std::string name;
   DatabaseRecord record;
   bool is_new = false;  // it has just become an alias, and may be misspelt: other names exist
+  Revision revision{};  // of the name's key, if find() has read it
 };
 
 /// What becomes of a name that was never created.
@@ -82,6 +86,10 @@ class DatabaseMeta final : public env::Meta {
   Bytes outside(BytesView key) const { return prefix_ + Bytes{key}; }
   /// What schema changes have dropped goes to the stores' list once no gateway of this database uses it.
   Result<void> hand_over_dropped();
+  /// DB6: until end_opening(), a write fails with try_again if the name has changed since it was found, and otherwise fails a rename
+  /// that has not seen it.
+  void begin_opening(NamedDatabase found) { opening_ = std::move(found); }
+  void end_opening() { opening_.reset(); }
 
   Result<env::MetaRange> range(BytesView key, BytesView end) override;
   Result<env::MetaTxnResult> txn(std::vector<env::MetaCompare> compares, std::vector<env::MetaOp> ops) override;
@@ -97,6 +105,7 @@ class DatabaseMeta final : public env::Meta {
 
   env::Meta& meta_;
   const Bytes prefix_;
+  std::optional<NamedDatabase> opening_;
 };
 
 }  // namespace ddb::sql

@@ -156,6 +156,40 @@ TEST_CASE("a renamed database has its rows, and the old name means nothing") {
   CHECK(test::run(*kept.session(), "SELECT a FROM t") == "1\n");
 }
 
+TEST_CASE("DB6: of a login and a RENAME exactly one succeeds, before whichever request the other comes") {
+  for (const bool login_is_first : {true, false}) {
+    bool has_raced = true;
+    for (int before = 1; has_raced; ++before) {
+      CAPTURE(login_is_first);
+      CAPTURE(before);
+      test::Database database;
+      Databases databases{database.meta};
+      REQUIRE(databases.create("x"));
+      const sql::NamedDatabase found = *databases.find("x");
+      sql::DatabaseMeta own{database.meta, found.record.number};
+      own.begin_opening(found);
+      sql::CatalogOptions options;
+      options.now = [&] { return database.meta.now(); };
+      options.sleep = [&](Duration time) { database.meta.advance(time); };
+      std::unique_ptr<sql::Catalog> catalog;
+      bool renamed = false;
+      const auto run = [&](bool logs_in) {
+        if (logs_in) catalog = sql::Catalog::open(own, database.kv, options).value_or(nullptr);
+        else renamed = sql::rename_database(database.meta, "x", "y").has_value();
+      };
+      int requests = 0;
+      database.meta.on_request = [&](const char*) -> Result<void> {
+        if (++requests == before) run(!login_is_first);
+        return {};
+      };
+      run(login_is_first);
+      database.meta.on_request = nullptr;
+      has_raced = requests >= before;
+      if (has_raced) CHECK(renamed != (catalog != nullptr));
+    }
+  }
+}
+
 TEST_CASE("of a DROP and a RENAME of one database exactly one succeeds, before whichever request the other comes") {
   for (const bool drop_is_first : {true, false}) {
     bool has_raced = true;
