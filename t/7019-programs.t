@@ -135,6 +135,17 @@ if command -v sqlite3 >/dev/null; then
 		test "$(grep -c "administrator has ended this transaction" debit.err)" -ge 2 &&
 		test "$(ddb-route --database app --no-header -c "SELECT n FROM t ORDER BY n" | xargs)" = "1 3 5 9 12"
 	'
+
+	for work in 'INSERT INTO log.l VALUES (1)' 'SELECT count(*) FROM log.l'; do
+		test_expect_success "nor does the main database commit when an attached one was ended after $work" '
+			{ test -e log.db || { sqlite3 log.db "CREATE TABLE l (n)" && ddb-sqlite adopt log.db; }; } && rm -f both.in &&
+			open both ddb-sqlite run -- sqlite3 app.db && say both "ATTACH \"log.db\" AS log; BEGIN; INSERT INTO t VALUES (13); $work;" &&
+			attached=$(await ".pid == $(cat both.pid) and .database == \"log\" and .state == \"idle in transaction\"") &&
+			ddb-route end "$attached" && say both "COMMIT;" && say both ".quit" && ends_with both 1 &&
+			grep "administrator has ended this transaction" both.err && ! grep "has committed" both.err &&
+			test "$(ddb-route --database app --no-header -c "SELECT max(n) FROM t")" = 12
+		'
+	done
 else
 	test_skip 'programs written for SQLite' 'no sqlite3: install sqlite3'
 fi

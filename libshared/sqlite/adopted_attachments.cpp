@@ -171,9 +171,9 @@ sql::SqlResult<void> AdoptedAttachments::join(Connection& connection, Connection
   return ready && connection.in_transaction() && !connection.modules.are_at_work() ? run_attached(attachment, "BEGIN") : ready;
 }
 
-sql::SqlResult<void> AdoptedAttachments::prepare_commit() const {
+sql::SqlResult<void> AdoptedAttachments::prepare_commit(const std::shared_ptr<void>& commit) const {
   for (const auto& [name, one] : all_)
-    if (auto prepared = one.connection->prepare_commit(); !prepared) return prepared;
+    if (auto prepared = one.connection->prepare_commit(commit); !prepared) return prepared;
   return {};
 }
 

@@ -33,7 +33,7 @@ class AdoptedAttachments {
   static sql::SqlResult<void> route(Statement& statement, const sql::ParsedStatement& parsed, const std::string& database);
 
   /// Before the connection commits, as Connection::prepare_commit(). After an error the transaction is still open.
-  sql::SqlResult<void> prepare_commit() const;
+  sql::SqlResult<void> prepare_commit(const std::shared_ptr<void>& commit) const;
   /// As AttachedDatabases::follow(). An error of a BEGIN has rolled the connection's own transaction back.
   sql::SqlResult<void> follow(Connection& connection, std::string_view sql, sql::StatementKind kind) const;
   /// Before an attachment runs a statement: it gets the connection's settings, and joins its transaction.

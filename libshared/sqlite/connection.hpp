@@ -171,7 +171,8 @@ class Connection {
   /// `body` makes a transaction of its own in the session, under the write lock.
   sql::SqlResult<void> run_locked(const std::function<Result<void>(sql::Session&)>& body);
   /// Of an attached database, before the main one commits: afterwards only a failure, or a writer without the lock, keeps it from committing.
-  sql::SqlResult<void> prepare_commit();
+  /// While `commit` lives, an administrator's `end` waits.
+  sql::SqlResult<void> prepare_commit(const std::shared_ptr<void>& commit);
   /// The schema as far as it is known here, with all that is committed about this statement. nullptr: there is no session.
   std::shared_ptr<const sql::Schema> schema_for(std::string_view sql);
   /// The schema that the next statement will see.
@@ -347,6 +348,7 @@ class Connection {
   /// An administrator ends the session: none -> asked -> rolling_back -> rolled_back -the program's next call-> none.
   enum class End : uint8_t { none, asked, rolling_back, rolled_back };
   End end_ = End::none;
+  std::weak_ptr<void> commit_;  // see prepare_commit()
   std::function<void()> on_ended_;
   bool is_ended_ = false;                  // that is why the transaction is lost
   int inner_calls_ = 0;                    // of with_inner(), under way

@@ -16,7 +16,7 @@ sql::SqlError Connection::ended_error() {
 }
 
 void Connection::ask_to_end(const std::function<void()>& done) {
-  if (end_ == End::rolling_back) return;
+  if (end_ == End::rolling_back || !commit_.expired()) return;  // it is asked again each second
   on_ended_ = done;
   end_ = End::asked;
   if (busy_) return interrupt();

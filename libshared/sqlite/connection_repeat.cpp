@@ -146,7 +146,9 @@ sql::SqlResult<void> Connection::run_locked(const std::function<Result<void>(sql
   return use(locked_body, [](sql::SqlError error) { return error; });
 }
 
-sql::SqlResult<void> Connection::prepare_commit() {
+sql::SqlResult<void> Connection::prepare_commit(const std::shared_ptr<void>& commit) {
+  (void)with_inner([&](sqlite3*) { commit_ = commit; });
+  if (has_ended_transaction()) return std::unexpected(ended_error());
   if (state_ != SQLITE_TXN_WRITE) return {};
   const Guard guard{outer_};
   const auto body = [&]() -> sql::SqlResult<void> {
