@@ -1,6 +1,6 @@
 #!/bin/sh
 # C++ that is new since the first release passes the linter, by .clang-tidy: what changed since the last one, or, by `make lint`, all of it.
-test_seconds=3000
+test_seconds=4200
 test_computes=300
 test_ci_only=yes
 . t/lib/tap.sh

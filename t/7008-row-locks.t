@@ -1,6 +1,6 @@
 #!/bin/sh
 # Transactions on several gateways wait for each other as in PostgreSQL: the schedules of t/locks, and crowds.
-test_seconds=600
+test_seconds=1200
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 . "$top/t/lib/pg.sh"

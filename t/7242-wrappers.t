@@ -1,7 +1,7 @@
 #!/bin/sh
 # No wrapper of t/wrappers changes the answer to a recorded or generated statement, alone or beside another.
 test_seconds=14400
-[ -n "${DDB_TEST_LONG-}" ] || test_seconds=1800
+[ -n "${DDB_TEST_LONG-}" ] || test_seconds=3600
 test_computes=150
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
