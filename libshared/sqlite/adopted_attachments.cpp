@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "sql/parse/database_names.hpp"
 #include "sql/parse/rewriter.hpp"
@@ -171,14 +172,17 @@ sql::SqlResult<void> AdoptedAttachments::join(Connection& connection, Connection
   return ready && connection.in_transaction() && !connection.modules.are_at_work() ? run_attached(attachment, "BEGIN") : ready;
 }
 
-sql::SqlResult<void> AdoptedAttachments::prepare_commit(const std::shared_ptr<void>& commit) const {
+sql::SqlResult<void> AdoptedAttachments::prepare_commit() const {
+  const auto commit = std::make_shared<bool>();
   for (const auto& [name, one] : all_)
     if (auto prepared = one.connection->prepare_commit(commit); !prepared) return prepared;
+  commit_ = commit;
   return {};
 }
 
 sql::SqlResult<void> AdoptedAttachments::follow(Connection& connection, std::string_view sql, sql::StatementKind kind) const {
   using enum sql::StatementKind;
+  const auto prepared = std::exchange(commit_, nullptr);
   sql::SqlResult<void> all;
   for (const auto& [name, one] : all_) {
     Connection& attachment = *one.connection;

@@ -33,7 +33,8 @@ class AdoptedAttachments {
   static sql::SqlResult<void> route(Statement& statement, const sql::ParsedStatement& parsed, const std::string& database);
 
   /// Before the connection commits, as Connection::prepare_commit(). After an error the transaction is still open.
-  sql::SqlResult<void> prepare_commit(const std::shared_ptr<void>& commit) const;
+  /// Until the end of the next follow(), no attachment can be ended.
+  sql::SqlResult<void> prepare_commit() const;
   /// As AttachedDatabases::follow(). An error of a BEGIN has rolled the connection's own transaction back.
   sql::SqlResult<void> follow(Connection& connection, std::string_view sql, sql::StatementKind kind) const;
   /// Before an attachment runs a statement: it gets the connection's settings, and joins its transaction.
@@ -53,6 +54,8 @@ class AdoptedAttachments {
 
   sql::SqlResult<void> attach(Connection& connection, const std::string& file, const std::string& name);
   sql::SqlResult<void> detach(Connection& connection, const std::string& name);
+
+  mutable std::shared_ptr<void> commit_;  // that has been prepared
 
   std::map<std::string, Attachment> all_;  // by name, in lower case
   std::map<std::string, std::function<void(sqlite3*)>> shared_;

@@ -369,11 +369,9 @@ Connection::Ran Connection::run(std::string_view sql, std::span<const sql::Param
   if (local) return local->run(sql, answer);
   if (auto obstacle = modules.obstacle()) return std::unexpected(*std::move(obstacle));
   open_changes.settle();
-  std::shared_ptr<void> commit;
   if (!beside.adopted().empty() && in_transaction_ && functions_running == 0 &&
       savepoints_.commits(sql::parse_statement(sql).head)) {
-    commit = std::make_shared<bool>();
-    if (const auto prepared = beside.adopted().prepare_commit(commit); !prepared) return std::unexpected(prepared.error());
+    if (const auto prepared = beside.adopted().prepare_commit(); !prepared) return std::unexpected(prepared.error());
   }
   Ran result = functions_running > 0 ? run_within(sql, parameters, answer) : run_hooked(sql, parameters, answer);
   if (!result && modules.proxies.wants_table() && functions_running == 0) replayer_.forget_last();

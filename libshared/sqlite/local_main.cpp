@@ -78,9 +78,8 @@ int LocalMain::step_own(sqlite3_stmt* stmt) {
   const AdoptedAttachments& adopted = connection_.beside.adopted();
   if (s.head.object.size() == 2 && adopted.find(s.head.object.front()) != nullptr)  // it was prepared for an earlier attachment
     return fail(stmt, {SQLITE_ERROR, "database schema has changed: prepare the statement again"});
-  const auto commit = s.head.kind == sql::StatementKind::commit ? std::make_shared<bool>() : nullptr;
-  if (commit)
-    if (const auto ready = adopted.prepare_commit(commit); !ready) return fail(stmt, trouble_of(ready.error()));
+  if (s.head.kind == sql::StatementKind::commit)
+    if (const auto ready = adopted.prepare_commit(); !ready) return fail(stmt, trouble_of(ready.error()));
   if (changes_rows(s.head.kind)) changed_attachment_last_ = false;
   const std::string text{s.text};  // SQLite may prepare the statement anew
   const int code = own.sqlite3_step(stmt);
