@@ -8,6 +8,7 @@
 #include "pg/define/materialized.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/refusals.hpp"
+#include "pg/depend/rule_parts.hpp"
 #include "pg/translate/printing.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/type/collation.hpp"
@@ -37,15 +38,21 @@ class ChangePlanner {
  private:
   /// What happens to a dependent that has some reference to the changed object.
   Fate fate_of(const Dependent& one, const Change& change) const {
-    // The rule itself is an unbound dependent, which decides on refusals and drops. These are only the parts of its source.
-    if (one.kind == Part::rule && one.form == Dependent::Form::source)
-      return change.verb == Verb::rename || change.verb == Verb::extend ? Fate::refresh : Fate::keep;
+    if (one.kind == Part::rule && one.form == Dependent::Form::source) return on_rule_part(one, change);
     const bool is_hit = std::ranges::any_of(one.text.references, [&](const sql::Reference& use) { return change.hits(use); });
     if (!is_hit || change.verb == Verb::extend) return beside_change(one, change);
     if (change.verb == Verb::overload) return on_overload(one);
     if (change.verb == Verb::rename)
       return one.form == Dependent::Form::unbound ? on_rename_unbound(one, change) : on_rename(one, change);
     return change.verb == Verb::drop ? on_drop(one, change) : on_redefinition(one, change);
+  }
+
+  /// The rule itself is an unbound dependent, which decides on drops.
+  Fate on_rule_part(const Dependent& one, const Change& change) const {
+    if (change.verb == Verb::extend && !one.is_stored_so) return Fate::refresh;
+    if (change.verb != Verb::rename) return Fate::keep;
+    const bool clashes = change.kind == Use::object && cannot_name_target(one.text, change.object, change.new_name);
+    return clashes ? Fate::refuse : Fate::refresh;
   }
 
   /// Another column than those that it names changes. It may use whole rows, or have names that have to stay unambiguous.

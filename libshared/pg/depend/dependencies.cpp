@@ -172,6 +172,8 @@ std::vector<Dependent> read_rule(const sql::Trigger& trigger, const Reading& rea
   if (!define::has_valid_source(trigger, reading.schema, reading.zone)) return out;
   part.form = Dependent::Form::source;
   const auto texts = bound_rule_parts(*descriptor_of(trigger).rule, trigger.table, reading);
+  // A new column would change the translation of a star, so such a rule keeps its SQL then.
+  part.is_stored_so = texts && std::ranges::any_of(*texts, has_star);
   for (const sql::BoundText& text : texts.value_or(std::vector<sql::BoundText>{})) {
     part.text = text;
     if (!text.source.empty()) out.push_back(part);

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "pg/depend/dependent.hpp"
 #include "pg/depend/unbound.hpp"
 #include "pg/parse/source_text.hpp"
@@ -80,6 +82,29 @@ SqlResult<std::vector<sql::BoundText>> bound_rule_parts(const sql::RuleSource& s
     parts.push_back(*std::move(part));
   }
   return parts;
+}
+
+bool has_star(const sql::BoundText& part) {
+  const auto tree = Tree::of(part.source);
+  return tree && std::ranges::any_of(nodes_with(tree->root(), "fields"),
+                                     [](const Node* column) { return (*column)["fields"].back().is("A_Star"); });
+}
+
+bool cannot_name_target(const sql::BoundText& part, const std::string& relation, const std::string& new_name) {
+  const auto tree = Tree::of(part.source);
+  if (!tree || !tree->root()["relation"]) return false;
+  const Node& target = tree->root()["relation"];
+  const auto is_target = [&](const sql::Reference& use) {
+    return sql::same_name(use.object, relation) && std::ranges::count(use.offsets, target.offset()) > 0;
+  };
+  if (std::ranges::none_of(part.references, is_target)) return false;
+  std::vector<std::string_view> taken{"new", "old", "excluded"};
+  for (const Node* const alias : nodes_with(tree->root(), "aliasname"))
+    if (alias != &target["alias"]) taken.push_back((*alias)["aliasname"].text());
+  for (const Node* const with : nodes_with(tree->root(), "ctename")) taken.push_back((*with)["ctename"].text());
+  for (const Node* const source : nodes_with(tree->root(), "functions"))
+    taken.push_back((*source)["functions"].at(0).at(0)["funcname"].back().text());
+  return std::ranges::any_of(taken, [&](std::string_view name) { return sql::same_name(name, new_name); });
 }
 
 }  // namespace ddb::pg::depend

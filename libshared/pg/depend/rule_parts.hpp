@@ -15,4 +15,9 @@ namespace ddb::pg::depend {
 SqlResult<std::vector<sql::BoundText>> bound_rule_parts(const sql::RuleSource& source, const std::string& relation,
                                                         Reading reading);
 
+bool has_star(const sql::BoundText& part);
+
+/// Whether the part changes `relation`, and has another use for `new_name`. A trigger's SQL can give that relation no alias.
+bool cannot_name_target(const sql::BoundText& part, const std::string& relation, const std::string& new_name);
+
 }  // namespace ddb::pg::depend
