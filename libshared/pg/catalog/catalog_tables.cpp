@@ -14,6 +14,7 @@
 #include "pg/define/partition.hpp"
 #include "pg/define/row_types.hpp"
 #include "pg/define/rule_text.hpp"
+#include "pg/depend/bound_body.hpp"
 #include "pg/depend/dependencies.hpp"
 #include "pg/type/collation.hpp"
 #include "pg/type/composite.hpp"
@@ -365,6 +366,9 @@ void add_references(Rows& out, const Schema& schema) {
         !callees_in(table.sql).empty())
       add(id);
   for (const auto& [id, view] : schema.objects()) add(id);
+  for (const auto& [id, routine] : schema.routines)
+    for (const std::string& object : depend::objects_in_bound_body(routine, schema).value_or(std::set<std::string>{}))
+      if (const auto used = address_of(schema, object)) rows.emplace(ObjectAddress{oid_of_proc, oid_of(id), 0}, *used);
   for (const auto& [user, used] : rows)
     if (const auto next = rows.upper_bound({user, used});
         used[2] != 0 || next == rows.end() || next->first != user || next->second[1] != used[1])

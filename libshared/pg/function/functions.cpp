@@ -16,6 +16,7 @@
 #include "pg/define/partition_key.hpp"
 #include "pg/define/rule_text.hpp"
 #include "pg/define/shown_routine.hpp"
+#include "pg/depend/bound_body.hpp"
 #include "pg/function/aggregate.hpp"
 #include "pg/function/kernels.hpp"
 #include "pg/parse/layout.hpp"
@@ -516,6 +517,15 @@ void routine_definition(const Call& call) {
                         routine->procedure ? "" : " RETURNS " + shown_result(call, *routine) + "\n",
                         shown_implementation(with_qualified_body(*routine, *schema))));
 }
+void routine_bound_body(const Call& call) {
+  const auto schema = call.schema();
+  const auto routine = find_routine(*schema, call.integer(0));
+  const sql::SchemaObject* const stored = routine ? schema->find_routine(routine->stored_name()) : nullptr;
+  if (stored == nullptr || !depend::objects_in_bound_body(*stored, *schema)) return;
+  const std::string definition = with_qualified_body(*routine, *schema).definition;
+  if (const auto tree = Tree::of(definition))
+    call.give(definition.substr(BodyLayout::of(SourceText{definition}, tree->root()["sql_body"]).begin));
+}
 void trigger_definition(const Call& call) {
   const std::string text =
       trigger_text_of(*call.schema(), call.integer(0), parentheses_for(call.integer(1) != 0), looks_in_public(call));
@@ -803,7 +813,7 @@ constinit const FunctionList of_the_session{
     Function{"pg_get_function_arguments", entry<routine_arguments>},
     Function{"pg_get_function_identity_arguments", entry<routine_identity>},
     Function{"pg_get_functiondef", entry<routine_definition>},
-    Function{"pg_get_function_sqlbody", entry<always_null>},
+    Function{"pg_get_function_sqlbody", entry<routine_bound_body>},
     Function{"pg_get_triggerdef", entry<trigger_definition>},
     Function{"pg_get_ruledef", strict<rule_definition>},
     Function{"pg_notify", with_effect<entry<notify>>},
