@@ -222,6 +222,8 @@ size_t RowChoice::count_wanted() {
     const auto* const given = std::get_if<int64_t>(&amounts.rows.at(0).at(at));
     return given == nullptr ? int64_t{-1} : *given;
   };
+  for (size_t at = 0; at < amount_targets; ++at)
+    if (targets[at].value.op == queries::Op::slot) conditions_[targets[at].value.slot()] = queries::integer_constant(number(at));
   const int64_t limit = number(0), offset = std::max<int64_t>(number(1), 0);
   return limit < 0 ? SIZE_MAX : limit == 0 ? 0 : static_cast<size_t>(limit) + static_cast<size_t>(offset);
 }

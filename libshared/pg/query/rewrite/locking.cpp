@@ -154,10 +154,19 @@ bool LockPlan::finish(Rewriter& rewriter, LockingQuery query, const Select& boun
   query.wants_all = !bound.limit;
   --unchosen_clauses_;
   if (correlated) return lock_correlated(rewriter, std::move(query), bound, select), true;
+  // A volatile LIMIT or OFFSET is computed once, by the search, which puts its value into a slot.
+  limit(rewriter, bound, select);
+  size_t target = candidates.targets.size() - 2;
+  for (std::optional<Value>* const clause : {&select.limit, &select.offset}) {
+    Value& searched = candidates.targets[target++].value;
+    if (!*clause || !searched.varies()) continue;
+    searched = slot_node(++slots_, {searched});
+    *clause = slot_node(slots_, {**clause});
+  }
   query.candidates = standing_alone(rewriter, std::move(candidates));
   query.check = standing_alone(rewriter, std::move(check));
   queries_.push_back(std::move(query));
-  return false;
+  return true;
 }
 
 void LockPlan::lock_correlated(Rewriter& rewriter, LockingQuery query, const Select& bound, Select& select) {
