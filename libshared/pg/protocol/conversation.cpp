@@ -89,7 +89,7 @@ bool Conversation::work() {
 }
 
 void Conversation::announce(const Execute& message) {
-  const Portal* const portal = portals_.contains(message.portal) ? *portals_.find(message.portal) : nullptr;
+  const Portal* const portal = portals_.contains(message.portal) ? portals_.find(message.portal).value_or(nullptr) : nullptr;
   if (portal == nullptr || portal->started || transaction_.has_failed()) return lookahead_.end();
   lookahead_.announce(*portal->statement, portal->parameters, reader_);
 }

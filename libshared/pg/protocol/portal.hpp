@@ -27,6 +27,8 @@ struct CursorState {
   std::string table = {};                 // as queries::KeyedQuery's
   size_t key_size = 0;
   bool awaits_commit = false;  // WITH HOLD, of a transaction that may still roll back
+  /// Expires with the work of its DECLARE, at a rollback to an earlier savepoint. nullopt: that is not to be undone.
+  std::optional<std::weak_ptr<void>> declared = {};
 };
 
 struct Portal {

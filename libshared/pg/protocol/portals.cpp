@@ -13,6 +13,7 @@ namespace ddb::pg {
 using define::must;
 
 SqlResult<Portal*> Portals::find(const std::string& name) {
+  erase_undone();
   const auto found = portals_.find(name);
   if (found != portals_.end()) return &found->second;
   if (const auto cursor = cursors_->take(name)) return adopt(name, *cursor);
@@ -53,6 +54,13 @@ void Portals::end_transaction() {
   });
 }
 
+void Portals::erase_undone() {
+  erase_where([](const auto& one) {
+    const auto& cursor = one.second.cursor;
+    return cursor && cursor->declared && cursor->declared->expired();
+  });
+}
+
 void Portals::erase_where(const std::function<bool(const All::value_type&)>& goes) {
   for (auto next = portals_.begin(); next != portals_.end();) {
     const auto one = next++;
@@ -85,6 +93,7 @@ std::vector<Cursor> Portals::list() const {
 }
 
 SqlResult<void> Portals::hold_before(const Statement& statement) {
+  erase_undone();
   // K13: a function's cursor has outlived its statement, and a replay could not bring it back to its place.
   if (!cursors_->empty() && !connection_->is_running()) connection_->note_effect();
   for (auto& [name, portal] : portals_)
@@ -117,11 +126,14 @@ Tag Portals::declare(const Statement& declaration, const DeclareCommand& command
   if (command.hold) must(hold_rows(made));
   Portal& portal = portals_.try_emplace(command.cursor, std::move(made)).first->second;
   portal.cursor->awaits_commit = command.hold && transaction_.is_open();
-  if (portal.cursor->awaits_commit)
-    transaction_.effects().after_commit([this, name = command.cursor] {
+  if (transaction_.is_open()) {
+    const auto declared = std::make_shared<bool>();
+    portal.cursor->declared = declared;
+    transaction_.effects().after_commit([this, name = command.cursor, declared] {
       if (const auto kept = portals_.find(name); kept != portals_.end() && kept->second.cursor)
-        kept->second.cursor->awaits_commit = false;
+        kept->second.cursor->awaits_commit = false, kept->second.cursor->declared.reset();
     });
+  }
   // Its first row fixes the snapshot. Effects and the errors of values wait for FETCH.
   if (portal.started || locks || query->written.effects.volatility == sql::Volatility::effects) return "DECLARE CURSOR";
   const auto started = start_cursor(portal);

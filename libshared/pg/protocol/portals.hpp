@@ -65,6 +65,7 @@ class Portals : private PortalsUses {
  private:
   using All = std::map<std::string, Portal>;
   void erase_where(const std::function<bool(const All::value_type&)>& goes);
+  void erase_undone();
   SqlResult<void> start(Portal& portal, PortalRows& rows);
   SqlResult<void> hold_rows(Portal& portal);
   SqlResult<Portal*> adopt(const std::string& name, const routines::OpenCursor& cursor);
