@@ -92,7 +92,12 @@ class PartitionTables {
 
   /// A partition that was detached and renamed keeps the name of its key, so its successor needs another.
   void name_primary_key(sql::Table& table) const {
-    const std::string name = key_names_.numbered(table.name);
+    std::string name = key_names_.numbered(table.name);
+    const auto is_own = [&](const std::string& one) {
+      return std::ranges::any_of(table.indexes,
+                                 [&](const sql::Index& index) { return index.id != 0 && placed_name(table, index) == one; });
+    };
+    if (name.empty() && is_own(table.name + "_pkey")) name = free_name(table.name + "_pkey", is_own);
     if (name.empty()) return;
     const sql::TableDescriptor::Key key = sql::TableDescriptor::decode(table.sql).primary_key();
     if (key.tokens.empty() || !key.name.empty()) return;
@@ -130,13 +135,20 @@ class PartitionTables {
       return !is_detached && (!descriptor_of(one).is_constraint() || !one.where.empty());
     });
     std::vector<std::string> names;
+    std::vector<sql::Index> own = own_indexes(root_, partition);
+    for (const sql::Index& index : own) names.push_back(placed_name(table, index));
     const auto is_taken = [&](const std::string& one) { return is_named(names, one) || schema_.find_index(one) != nullptr; };
     for (sql::Index& index : table.indexes) {
       index.name = free_name(inherited_name(root_, index, partition), is_taken);
       index.sql = moved_index(index.sql, names.emplace_back(index.name), table.name, index.where);
       index.id = 0, index.identity = {};
     }
-    std::ranges::move(own_indexes(root_, partition), std::back_inserter(table.indexes));
+    std::ranges::move(own, std::back_inserter(table.indexes));
+  }
+
+  /// A constraint's index is stored without its schema.
+  std::string placed_name(const sql::Table& table, const sql::Index& index) const {
+    return define::beside(schema_, table.name, index.identity.name.empty() ? index.name : index.identity.name);
   }
 
   /// Removes the index that stands for a partition's own primary key, and returns that as one more element.

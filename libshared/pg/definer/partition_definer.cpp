@@ -267,8 +267,12 @@ void PartitionDefiner::remove_late_rows(const std::string& parent, const Partiti
 void PartitionDefiner::step(const std::string& parent_index, const AttachIndex& attached) {
   const auto schema = with_temporaries();
   auto part = find_index(*schema, relation_number(*schema, attached.index).value_or(0));
+  for (const auto& [id, table] : schema->tables)  // a constraint's index is stored without its schema
+    for (const sql::Index& one : table.indexes)
+      if (!part && define::beside(*schema, table.name, sql::name_within(table, one.name)) == attached.index)
+        part = find_index(*schema, oid_of(one.id));
   if (!part) return;
-  // A constraint's index is stored without its schema, so the name may have led to the inherited one.
+  // The name may have led to the inherited one.
   const sql::Table& table = *part->table;
   const auto own = std::ranges::find_if(table.indexes, [&](const sql::Index& one) {
     return !is_inherited(one.id) && sql::name_within(table, one.name) == sql::name_within(table, part->name);
