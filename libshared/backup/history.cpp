@@ -171,16 +171,12 @@ class Comparison {
 
   /// A restored table has a group of its own (J13), so a second command lets it join those that have stayed in the old one.
   void add_grouping(const sql::Table& gone) {
-    const auto member = [](const sql::Table& table) {
-      return sql::quote_name(table.name) + "." + sql::quote_name(table.column(table.group->tenant)->name);
-    };
-    std::string others;
-    for (const auto& [id, table] : is_.tables)
-      if (table.group && table.group->id == gone.group->id) others += ", " + member(table);
-    if (others.empty()) return;
+    const auto has_stayed = [&](const auto& entry) { return entry.second.group && entry.second.group->id == gone.group->id; };
+    if (std::ranges::none_of(is_.tables, has_stayed)) return;
     add(Loss::Kind::table, gone.name + " in group " + gone.group->name).definition =
         "PRAGMA group_tables = " +
-        sql::quote_text(fmt::format("{}({}{})", sql::quote_name(gone.group->name), member(gone), others));
+        sql::quote_text(fmt::format("{}({}.{})", sql::quote_name(gone.group->name), sql::quote_name(gone.name),
+                                    sql::quote_name(gone.column(gone.group->tenant)->name)));
   }
 
   /// All that went at once comes back by one restore.
