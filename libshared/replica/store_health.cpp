@@ -17,7 +17,9 @@ using proto::Vitals;
 constexpr int worse_factor = 4;
 constexpr Duration sync_margin = 20ms;
 constexpr Duration lateness_margin = 50ms;
-constexpr Duration slowness_onset = 8s;  // longer than a burst of flushes
+constexpr Duration slowness_onset = 8s;           // longer than a burst of flushes
+constexpr Duration examination_interval = 300ms;  // about
+constexpr int64_t lateness_weight_max = 5;        // most of a MovingMedian
 
 // Of a single wait for the disk or a timestamp.
 constexpr Duration suspicious_wait = 500ms;  // peers are asked to try as well
@@ -112,7 +114,10 @@ void StoreHealth::examine_links(const std::vector<StoreId>& neighbours, Instant 
 }
 
 void StoreHealth::examine_processor(const Witnesses& witnesses, Instant now) {
-  lateness_.add(std::exchange(late_max_, {}));
+  // A pause also delays the examinations, so it counts for those that it has cost.
+  const Duration late = std::exchange(late_max_, {});
+  const int64_t weight = DDB_KEEPS("SK2.weight") ? std::min(1 + late / examination_interval, lateness_weight_max) : 1;
+  for (int64_t i = 0; i < weight; ++i) lateness_.add(late);
   vitals_.lateness_us = whole_us(lateness_.get());
   if (witnesses.empty() && lateness_.get() > lateness_margin) return;  // its own pauses may have cost it the witnesses
   std::vector<uint64_t> others;
@@ -138,6 +143,9 @@ void StoreHealth::examine_disk(const Witnesses& witnesses, bool has_old_witness,
   // The end of a sync waits for the thread as a timer does, but may come earlier in the same pause.
   const bool is_slow = !others.empty() && is_worse(disk_.sync_time() - 2 * delay_.get(), vitals_.peer_sync_us, sync_margin);
   slow_disk_.observe(is_slow, now);
+  if (is_slow) slow_sync_time_ = disk_.sync_time();
+  // Leaders and status judge by this figure, and must not follow each good moment.
+  if (slow_disk_.is_intermittent()) vitals_.sync_us = std::max(vitals_.sync_us, whole_us(slow_sync_time_));
 
   // A disk that always takes seconds is slow, and must not count as stalled towards the end of each sync.
   const bool is_overdue = wait >= suspicious_wait && wait > worse_factor * std::min(disk_.last_sync_time(), stalled_wait);
@@ -148,7 +156,8 @@ void StoreHealth::examine_disk(const Witnesses& witnesses, bool has_old_witness,
 
   vitals_.suspects_disk = (is_slow || is_overdue) && !slow_disk_.is_confirmed();
   const bool is_asked = std::ranges::any_of(witnesses, &Vitals::suspects_disk) && DDB_KEEPS("SK3.peers");
-  const bool is_doubtful = is_slow || std::max(disk_.sync_time(), disk_.last_sync_time()) >= doubtful_sync;
+  const bool is_doubtful =
+      is_slow || slow_disk_.is_confirmed() || std::max(disk_.sync_time(), disk_.last_sync_time()) >= doubtful_sync;
   needs_samples_ = is_asked || (is_doubtful && !witnesses.empty() && DDB_KEEPS("SK3.self"));
 }
 

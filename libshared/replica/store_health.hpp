@@ -62,9 +62,10 @@ class StoreHealth {
   TimestampQueue& timestamps_;
   DiskWatch disk_;
   Instant ticked_at_ = Instant::max();
-  Duration worked_{};     // since the last tick
-  Duration late_max_{};   // since the last examination
-  Duration delay_max_{};  // the same, with what its work explains
+  Duration worked_{};          // since the last tick
+  Duration late_max_{};        // since the last examination
+  Duration delay_max_{};       // the same, with what its work explains
+  Duration slow_sync_time_{};  // when the disk last seemed slow
   MovingMedian lateness_;
   MovingMedian delay_;
   std::map<StoreId, Outage> outages_;

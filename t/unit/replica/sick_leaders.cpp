@@ -137,6 +137,39 @@ TEST_CASE("SK2: short stalls move no leader") {
   CHECK(ward.elections() == 0);
 }
 
+TEST_CASE("SK2: a disk that is slow for most of each period loses its leaders, and stays sick in between") {
+  Ward ward;
+  for (int period = 0; period < 8; ++period) {
+    ward.members[ward.first].sync_time = 700ms;
+    ward.work(6s);
+    ward.members[ward.first].sync_time = {};
+    ward.work(2s);
+    if (period < 3) continue;
+    CHECK(ward.ailment(ward.first) == Ailment::slow_disk);
+    CHECK(ward.members[ward.first].store->vitals().sync_us >= 500'000);
+  }
+  CHECK(ward.elections() == 1);
+  ward.work(20s);
+  CHECK(ward.is_healthy());
+}
+
+TEST_CASE("SK2: long pauses count by their time, although few examinations see them") {
+  Instant now{1h};
+  PeerWatch peers{1h};
+  proto::PeerBatch heartbeat{1, StoreId{2}, StoreId{1}, Incarnation{1}, {}};
+  heartbeat.vitals = proto::Vitals{};
+  peers.heard(heartbeat, now);
+  OracleCalls calls;
+  TimestampQueue timestamps{calls};
+  StoreHealth health{StoreId{1}, peers, timestamps};
+  for (int i = 0; i < 60; ++i) {
+    const Instant due = now + 300ms;
+    health.ticked(due, now = due + (i % 4 == 0 ? 1500ms : 0ms));
+    health.examine({StoreId{2}}, now);
+  }
+  CHECK(health.vitals().ailment == Ailment::starved);
+}
+
 TEST_CASE("SK2: each relapse doubles the time of recovery") {
   Symptom symptom{1s};
   Instant now{1h};
