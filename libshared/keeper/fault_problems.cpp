@@ -29,9 +29,9 @@ Problem link_problem(const std::vector<Fault>& links, const std::string& one_is,
   return {Severity::warning, topic_of(first.cause),
           links.size() == 1 ? fmt::format("the link between {} {}", pairs.front(), one_is)
                             : fmt::format("the {} links between {} {}", links.size(), brief_list(pairs, ", "), several_are),
-          suspect != nullptr
-              ? fmt::format("check the network and firewall of {}: ip -s link", suspect->name())
-              : fmt::format("check routes and firewalls from {} to {}: ddb-oncall(7)", first.who.name(), first.peer->address)};
+          suspect != nullptr ? fmt::format("check the network, MTU and firewall of {}: ip -s link", suspect->name())
+                             : fmt::format("check routes, MTU and firewalls from {} to {}: ddb-oncall(7)", first.who.name(),
+                                           first.peer->address)};
 }
 
 /// Empty for several servers: the others may be too few to take over.

@@ -6,6 +6,7 @@
 #include "base/rule.hpp"
 #include "codec/archive.hpp"
 #include "proto/admin.hpp"
+#include "proto/echo.hpp"
 #include "replica/store.hpp"
 
 namespace ddb::keeper {
@@ -16,6 +17,8 @@ constexpr Duration ping_timeout = std::chrono::milliseconds{600};
 constexpr Duration retransmission_min = std::chrono::milliseconds{150};  // TCP waits at least 200 ms
 constexpr uint32_t pings_on_clean_link = 16;
 constexpr uint32_t pings_max = 32;
+constexpr uint64_t chronic_ms = 10'000;
+constexpr uint32_t short_pings = 4;  // come first, so that a link which loses only long packets does not seem cut (FW6)
 constexpr Duration timer_delay_min = std::chrono::milliseconds{70};  // below the 100 ms period of a processor quota
 constexpr uint64_t loop_window_ms_min = 300;  // a starved process begins its probe just when it has got its turn
 static_assert(Probe::bad_pings_min * (ping_timeout + Probe::tick_interval) < Probe::duration_max);
@@ -74,7 +77,10 @@ void Probe::time_loop(Instant now, Duration computed) {
 bool Probe::watch_store(replica::Store& store, Instant now) {
   // The median of an idle store is stale, and the last sync may be an exception: further entries decide.
   const uint64_t last_ms = whole_millis(store.last_sync_time());
-  store_.sync_ms = std::min(store.vitals().sync_us / 1000, last_ms);
+  // A disk that has been sick for a while keeps its figure fresh, and may be fast at times (SK2).
+  const uint64_t median_ms = store.vitals().sync_us / 1000;
+  const bool is_chronic = store.vitals().ailment == proto::Ailment::slow_disk && store.vitals().ailing_ms >= chronic_ms;
+  store_.sync_ms = is_chronic ? median_ms : std::min(median_ms, last_ms);
   store_.stuck_ms = store.vitals().disk_wait_ms;
   store_.ailment = store.vitals().ailment;
   const bool is_in_doubt = last_ms >= slow_sync_ms && store_.sync_ms < slow_sync_ms;
@@ -110,7 +116,8 @@ void Probe::ping_again(Link& link, Instant now) {
   link.ping = ++last_ping_;
   link.sent = now;
   // Nodes and oracles of release 0.4.0 answer this too, from memory, and to the key of a gateway.
-  send_(link.ping, link.report.address, codec::encode(proto::AdminRequest{proto::EventsRequest{}}));
+  send_(link.ping, link.report.address,
+        sent < short_pings ? codec::encode(proto::AdminRequest{proto::EventsRequest{}}) : proto::long_echo());
 }
 
 proto::ProbeReply Probe::reply(uint64_t wall_millis) const {

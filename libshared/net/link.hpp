@@ -91,6 +91,8 @@ class PeerLink {
 
   bool send(proto::Packet&& packet);  // false: down, dropped
   void ping();                        // unless it is down, or the peer is of an earlier release
+  /// FW6: begins a trial, unless one runs or has just passed. The link does that by itself after a connection has hung.
+  void try_long_packets();
   bool up() const;
   bool encrypted() const;
   const proto::LinkHealth& health() const;

@@ -3,10 +3,13 @@
 #include <utility>
 
 #include "net/link.hpp"
+#include "net/long_packet_trial.hpp"
 
 namespace ddb::net {
 
 constexpr uint32_t ping_level = 9;
+constexpr Duration pause_after_lost_trial = std::chrono::seconds{1};
+constexpr Duration pause_after_passed_trial = std::chrono::seconds{10};
 
 // down --dial--> dialing --connected--> greeting --Hello--> up
 //   ^---------------+----------------------+---------------'  any failure; dials again after the back-off
@@ -15,7 +18,10 @@ struct PeerLink::Impl : std::enable_shared_from_this<Impl> {
        const PeerLinkOptions& the_options)
       : loop{the_loop}, identity{the_identity}, address{the_address}, events{std::move(the_events)},
         options{the_options}, delay{options.retry_min}, retry{loop} {
-    options.connection.stalled = [this] { health.stalled(Loop::now()); };
+    options.connection.stalled = [this] {
+      health.stalled(Loop::now());
+      may_have_hung = true;
+    };
   }
 
   void dial() {
@@ -55,7 +61,21 @@ struct PeerLink::Impl : std::enable_shared_from_this<Impl> {
     level = hello.level;
     health.connected(Loop::now());
     delay = options.retry_min;
+    if (std::exchange(may_have_hung, false)) try_long_packets();
     events.up(hello);
+  }
+
+  void try_long_packets() {
+    if (trial || trial_pause.pending() || !options.hop.forward_to.empty()) return;
+    trial.emplace(loop, identity, address, options, [this](LongPacketTrial::Outcome outcome) {
+      trial.reset();
+      const bool is_lost = outcome == LongPacketTrial::Outcome::lost;
+      if (outcome == LongPacketTrial::Outcome::passed) trial_pause.after(pause_after_passed_trial, [] {});
+      const bool is_second = std::exchange(has_lost_trial, is_lost);  // one echo may only be late
+      if (!is_lost) return;
+      if (is_second) health.lost_long_packet(Loop::now());
+      trial_pause.after(is_second ? pause_after_lost_trial : Duration{}, [this] { try_long_packets(); });
+    });
   }
 
   void failed(const Error& reason) {
@@ -71,6 +91,8 @@ struct PeerLink::Impl : std::enable_shared_from_this<Impl> {
   void stop() {
     up = false;
     retry.cancel();
+    trial_pause.cancel();
+    trial.reset();
     dialer.reset();
     link.reset();
   }
@@ -86,6 +108,10 @@ struct PeerLink::Impl : std::enable_shared_from_this<Impl> {
   std::unique_ptr<Link> link;
   proto::PeerRole rank_min = proto::PeerRole::member;
   proto::LinkHealth health{Loop::now()};
+  std::optional<LongPacketTrial> trial;
+  Timer trial_pause{loop};
+  bool has_lost_trial = false;  // the last one
+  bool may_have_hung = false;  // the last connection
   uint32_t level = 0;  // of the peer
   bool up = false;
 };
@@ -107,6 +133,7 @@ void PeerLink::ping() {
   if (impl_->level >= ping_level) send(proto::Ping{});
 }
 
+void PeerLink::try_long_packets() { impl_->try_long_packets(); }
 bool PeerLink::up() const { return impl_->up; }
 bool PeerLink::encrypted() const { return impl_->link && impl_->link->encrypted(); }
 const proto::LinkHealth& PeerLink::health() const { return impl_->health; }
@@ -117,6 +144,7 @@ void PeerLink::retry_now() {
 void PeerLink::expect_gateway() { impl_->rank_min = proto::PeerRole::gateway; }
 void PeerLink::redial() {
   impl_->health.failed(Loop::now());
+  impl_->may_have_hung = true;
   impl_->dial();
 }
 size_t PeerLink::output_bytes() const { return impl_->link ? impl_->link->output_bytes() : 0; }

@@ -1,5 +1,6 @@
 #include "proto/link_health.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/rule.hpp"
@@ -31,6 +32,11 @@ void LinkHealth::failed(Instant now, bool is_refused) {
 void LinkHealth::stalled(Instant now) {
   if (now - last_stall_ > stall_gap_max && !is_lossy(now)) stalls_ = 0;
   ++stalls_;
+  last_stall_ = now;
+}
+
+void LinkHealth::lost_long_packet(Instant now) {
+  stalls_ = std::max(stalls_, lossy_stalls);
   last_stall_ = now;
 }
 

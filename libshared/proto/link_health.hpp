@@ -29,6 +29,8 @@ class LinkHealth {
   void failed(Instant now, bool is_refused = false);
   /// The connection has stood still for a lost packet.
   void stalled(Instant now);
+  /// A trial has shown that long packets do not pass (FW6). That alone makes it lossy.
+  void lost_long_packet(Instant now);
 
   bool is_up() const { return state_ == State::up; }
   bool is_refused() const { return state_ == State::refused; }

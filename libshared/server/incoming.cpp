@@ -6,6 +6,7 @@
 #include "codec/archive.hpp"
 #include "net/log_pairs.hpp"
 #include "proto/disk_notice.hpp"
+#include "proto/echo.hpp"
 #include "proto/oracle.hpp"
 
 namespace ddb::server {
@@ -96,6 +97,10 @@ void Incoming::received(replica::ConnectionId from, proto::Packet&& packet) {
   if (!permits(from, packet)) return;
   if (forwarder_.forwards(from)) return forwarder_.forward(from, std::move(packet));
   if (auto* request = std::get_if<proto::ClientRequest>(&packet)) {
+    const bool warns = !request->range && request->body == proto::warning_echo();
+    if (warns && events_.doubted) events_.doubted();
+    if (warns || (!request->range && request->body == proto::long_echo()))
+      return links_.at(from)->send(proto::ClientReply{request->id, std::move(request->body)});
     if (times_) times_->arrived(from, *request, net::Loop::now());
     const auto scope = request_crash_scope(request_kind(what_, *request));
     events_.request({from, request->id}, std::move(*request));

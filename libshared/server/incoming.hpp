@@ -24,11 +24,12 @@ class Incoming {
     std::function<void(const proto::FoundingMessage&)> founding;  // may be empty: none is expected
     std::function<void(const std::string& line)> refused;         // who was not let in, or asked for what he may not (SE3)
     Forwarder::IsPeer is_peer{};                                  // to whom connections are forwarded (FW2); empty: nobody
+    std::function<void()> doubted{};                              // a client doubts that long packets pass (FW6); may be empty
   };
 
   /// `identity` must outlive it. Errors: as net::Listener::open.
   static Result<std::unique_ptr<Incoming>> open(net::Loop& loop, const net::Address& address, bool insecure, proto::Asked what,
-                                              const net::Identity& identity, Events events);
+                                                const net::Identity& identity, Events events);
   ~Incoming();
 
   const net::Address& address() const { return listener_->address(); }

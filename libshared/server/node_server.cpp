@@ -167,7 +167,11 @@ Result<void> NodeServer::listen() {
            },
        .founding = {},
        .refused = events_.warning,
-       .is_peer = [this](const net::Address& at, StoreId peer) { return peers_ && peers_->has(at, peer); }});
+       .is_peer = [this](const net::Address& at, StoreId peer) { return peers_ && peers_->has(at, peer); },
+       .doubted =
+           [this] {
+             if (peers_) peers_->try_long_packets();
+           }});
   if (!incoming) return std::unexpected(incoming.error());
   incoming_ = std::move(*incoming);
   const auto advertised = net::advertised_address(incoming_->address(), options_.advertise, options_.oracles, events_.warning);

@@ -65,7 +65,11 @@ Result<void> OracleHost::listen(const net::Address& address) {
              if (founding_) founding_->receive(message);
            },
        .refused = events_.refused,
-       .is_peer = [this](const net::Address& at, StoreId peer) { return peers_ && peers_->has(at, peer); }});
+       .is_peer = [this](const net::Address& at, StoreId peer) { return peers_ && peers_->has(at, peer); },
+       .doubted =
+           [this] {
+             if (peers_) peers_->try_long_packets();
+           }});
   if (!incoming) return std::unexpected(incoming.error());
   incoming_ = std::move(*incoming);
   const auto advertised = net::advertised_address(incoming_->address(), options_.advertise, options_.contacts, events_.refused);

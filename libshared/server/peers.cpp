@@ -40,6 +40,11 @@ void Peers::send(proto::PeerBatch batch) {
   for (auto& part : replica::in_parts(std::move(batch), batch_bytes_max)) peer.link->send(std::move(part));
 }
 
+void Peers::try_long_packets() {
+  for (const auto& [store, peer] : peers_)
+    if (peer.link && peer.link->up()) peer.link->try_long_packets();
+}
+
 bool Peers::has(const net::Address& address, StoreId store) const {
   return std::ranges::any_of(peers_,
                              [&](const auto& one) { return one.second.address == address && (!store || one.first == store); });

@@ -24,6 +24,8 @@ class Peers {
   /// Where a store is to be found from now on.
   void set_address(StoreId store, const net::Address& address);
   void send(proto::PeerBatch batch);
+  /// FW6: on each link in use.
+  void try_long_packets();
 
   /// Whether `store` is to be found at `address`; any store, if it is zero.
   bool has(const net::Address& address, StoreId store) const;

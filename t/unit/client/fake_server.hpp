@@ -11,6 +11,7 @@
 
 #include "codec/archive.hpp"
 #include "net/link.hpp"
+#include "proto/echo.hpp"
 
 namespace ddb::client {
 
@@ -102,6 +103,8 @@ class FakeServer {
       return;
     }
     auto& request = std::get<proto::ClientRequest>(packet);
+    if (request.body == proto::warning_echo() || request.body == proto::long_echo())
+      return link.lock()->send(proto::ClientReply{request.id, std::move(request.body)});
     auto body = codec::decode<Request>(request.body);
     REQUIRE(body);
     calls.push_back({std::move(link), request.id, request.range, std::move(*body)});

@@ -151,7 +151,7 @@ TEST_CASE("links are cut, work one way or lose packets; a long one is no fault")
   nodes.jitter(2);
   CHECK(nodes.said() == "the link between node 1 and node 2 loses packets\n");
   nodes.jitter(3);
-  CHECK(keeper::diagnose(nodes.look(), {}).at(0).remedy == "check the network and firewall of node 1: ip -s link");
+  CHECK(keeper::diagnose(nodes.look(), {}).at(0).remedy == "check the network, MTU and firewall of node 1: ip -s link");
   nodes.round_trip = [](size_t, size_t) { return 400ms; };
   CHECK(nodes.said().empty());
 }
