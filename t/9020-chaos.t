@@ -131,7 +131,7 @@ if ip netns add "ddb-test-$$" 2>/dev/null; then
 		rm -f chaos.pid && test "$(lost)" = 0 && test_within 60 cluster_agree
 	'
 	gray=slow-disk,hung-disk,bad-disk,starve,clock
-	! command -v nft >/dev/null || gray=$gray,link,oneway,firewall,lossy,hang
+	! command -v nft >/dev/null || gray=$gray,link,oneway,firewall,lossy,mtu,hang
 	test_expect_long 'no violation under random gray failures, and none of them stays' '
 		cluster_check_start --timeout 5s --pause 100ms && ddb-chaos --duration 90 --calm 1 --kinds "$gray" "$cluster" &&
 		cluster_check_verdict && all_up && test -z "$(find "$cluster" -path "*/faults/*")"

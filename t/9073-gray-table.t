@@ -7,7 +7,7 @@ test_seconds=1800
 . "$top/t/lib/cluster.sh"
 . "$top/t/lib/faults.sh"
 
-sample='^(healthy|cut:gateway:range-leader|hung-disk:oracle-leader)$'
+sample='^(healthy|cut:gateway:range-leader|hung-disk:oracle-leader|long-packets:range-leader:gateway)$'
 apart=''
 ! faults_can_cut || apart=-N
 
@@ -71,6 +71,8 @@ begin_fault() {
 	one-way) inject oneway "$member" "$other" ;;
 	lossy) inject lossy "$member" "$other" ;;
 	bad-nic) inject lossy "$(grep -oE '[a-z]+-[0-9]' "$cluster/namespaces" | grep -vx "$member" | paste -sd ,)" "$member" ;;
+	long-packets) inject mtu "$member" "$other" ;;
+	flapping-disk) ddb-chaos inject --period 6/2 "$cluster" slow-disk "$member" ;;
 	slow-disk | hung-disk) inject "$fault" "$member" ;;
 	failing-disk) inject bad-disk "$member" ;;
 	starved) inject starve "$member" ;;
@@ -98,10 +100,16 @@ is_diagnosed() {
 		END { exit wrong || !named }' status
 }
 
+serves_long_row() {
+	ddb-route -r "$DDB_RPC" --timeout 10s --no-header -c "CREATE TABLE IF NOT EXISTS long_row (id INTEGER PRIMARY KEY, v);
+		REPLACE INTO long_row VALUES (1, printf('%20000d', 1)); SELECT length(rtrim(v || id)) FROM long_row" | grep -w 20001
+}
+
 # The last writes begin when all leases from before the fault have ended, which takes 10 seconds.
 survives() {
 	start_clients --clients 2 --pause 300ms --timeout 30s && begin_fault && sleep 12 &&
-		{ test_within 40 is_diagnosed || { echo 'status says:' && cat status && false; }; } && serves 3 && is_consistent
+		{ test_within 40 is_diagnosed || { echo 'status says:' && cat status && false; }; } && serves 3 &&
+		{ [ "$fault" != long-packets ] || test_within 60 serves_long_row; } && is_consistent
 }
 
 terms() {

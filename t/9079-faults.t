@@ -20,6 +20,7 @@ test_expect_success 'what it refuses' '
 	refused 64 "two members" link node-1 && refused 64 itself link node-1 node-1 && refused 64 "cannot have" hung-disk route-1 &&
 	refused 64 percentage starve node-1 100 && refused 64 offset clock node-1 30 && refused 64 milliseconds slow-disk node-1 1s &&
 	refused 64 "no amount" stop node-1 5 && refused 69 "not running" kill node-1 &&
+	test_expect_code 64 ddb-chaos inject --period 6 "$cluster" stop node-1 && test_expect_code 64 ddb-chaos inject --period 6/2 "$cluster" kill node-1 &&
 	refused 69 "ddb-up -N" link node-1 node-2 && refused 69 "ddb-up -F" clock node-1 && test_expect_code 64 heal node-7 &&
 	test -z "$(find "$cluster" -path "*/faults/*")"
 '
@@ -53,7 +54,9 @@ test_expect_success 'a stopped process, and a starved one, which is stopped agai
 	cp "$(command -v sleep)" ddb-sleep && test_start sleeper ./ddb-sleep 600 && cp sleeper.pid "$cluster/node-1/pid" &&
 	test_within 10 inject stop node-1 && test_within 10 is_stopped && heal && ! is_stopped &&
 	inject starve node-1 50 && test_within 10 is_stopped && test_within 10 eval "! is_stopped" && test_within 10 is_stopped &&
-	heal && ! is_stopped && refused 69 "started before" clock node-1 && inject starve node-1 && cluster_down
+	heal && ! is_stopped && ddb-chaos inject --period 1/1 "$cluster" stop node-1 &&
+	test_within 10 is_stopped && test_within 10 eval "! is_stopped" && test_within 10 is_stopped &&
+	heal && ! is_stopped && sleep 2.5 && ! is_stopped && refused 69 "started before" clock node-1 && inject starve node-1 && cluster_down
 '
 
 if ! faults_can_cut; then
@@ -87,10 +90,10 @@ talks() {
 received() {
 	inside "$1" awk '/^Udp: [0-9]/ { print $3 }' /proc/net/snmp
 }
-# arriving FROM TO: how many of 200 datagrams do.
+# arriving FROM TO [BYTES]: how many of 200 datagrams do.
 arriving() {
 	before=$(received "$2") && inside "$1" perl -MIO::Socket -e '
-		IO::Socket::INET->new(PeerAddr => "198.18.0.$ARGV[0]:9", Proto => "udp")->send("x") for 1 .. 200' "$2" &&
+		IO::Socket::INET->new(PeerAddr => "198.18.0.$ARGV[0]:9", Proto => "udp")->send("x" x $ARGV[1]) for 1 .. 200' "$2" "${3-1}" &&
 		echo $(($(received "$2") - before))
 }
 passes() {
@@ -110,6 +113,10 @@ test_expect_success 'cuts have a direction, add up, and are healed by member' '
 
 test_expect_success 'a lossy link loses its share' '
 	inject lossy node-1 node-2 && count=$(($(arriving 1 2) + $(arriving 2 1))) && heal && test $count -gt 230 && test $count -lt 330
+'
+
+test_expect_success 'a link may lose only long packets' '
+	inject mtu node-1 node-2 && passes 200 200 && test "$(arriving 1 2 1450) $(arriving 2 1 1450)" = "0 200" && heal
 '
 
 test_expect_success 'a firewall lets the peer connect' '

@@ -7,8 +7,8 @@ from network import between, dropping, opened, sent
 from processes import Service
 from world import World
 
-NEED_NAMESPACE = ("cut-link", "lossy-link", "hung-link")
-NEED_LIBRARY = ("slow-disk", "hung-disk", "bad-disk", "false-clock")
+NEED_NAMESPACE = ("cut-link", "lossy-link", "narrow-link", "hung-link")
+NEED_LIBRARY = ("slow-disk", "flapping-disk", "hung-disk", "bad-disk", "false-clock")
 
 
 def duration(random: Random) -> int:
@@ -36,6 +36,10 @@ def lossy_link(world: World, random: Random) -> None:
     break_link(world, random, between, f"numgen random mod 100 < {random.choice([5, 30, 60])}")
 
 
+def narrow_link(world: World, random: Random) -> None:
+    break_link(world, random, random.choice([between, sent]), "meta length > 1400")
+
+
 def hung_link(world: World, random: Random) -> None:
     break_link(world, random, between, "tcp sport . tcp dport != @fresh")
 
@@ -43,6 +47,14 @@ def hung_link(world: World, random: Random) -> None:
 def slow_disk(world: World, random: Random) -> None:
     with any_store(world, random).faulty("disk", random.choice([100, 700, 1500])):
         world.harness.sleep(duration(random))
+
+
+def flapping_disk(world: World, random: Random) -> None:
+    store = any_store(world, random)
+    for _ in range(duration(random) // 2):
+        with store.faulty("disk", 700):
+            world.harness.sleep(3)
+        world.harness.sleep(1)
 
 
 def hung_disk(world: World, random: Random) -> None:

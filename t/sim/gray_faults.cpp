@@ -9,10 +9,13 @@ namespace sim {
 namespace {
 
 constexpr std::array<std::string_view, GrayFault::kinds> gray_fault_names{
-    "cut", "one-way", "lossy", "slow-disk", "hung-disk", "failing-disk", "starved", "clock-ahead", "clock-behind"};
+    "cut",     "one-way",     "lossy",        "slow-disk",    "hung-disk",    "failing-disk",
+    "starved", "clock-ahead", "clock-behind", "long-packets", "flapping-disk"};
 constexpr double lossy_share = 0.3;
 constexpr Duration starved_period = 500ms;
 constexpr Duration starved_slice = 25ms;
+constexpr Duration flap_period = 8s;
+constexpr Duration flap_length = 6s;
 constexpr Duration false_date = std::chrono::days{30};
 
 bool are_peers(const Host& a, const Host& b) {
@@ -39,7 +42,8 @@ std::string GrayFault::describe() const {
 }
 
 GrayFault GrayFaults::draw() {
-  const auto kind = static_cast<GrayFault::Kind>(world_.random().below(world_.chance(0.5) ? GrayFault::lossy : GrayFault::kinds));
+  const auto kind =
+      static_cast<GrayFault::Kind>(world_.random().below(world_.chance(0.5) ? GrayFault::lossy : GrayFault::long_packets));
   for (;;) {
     Host& host = hosts_[world_.random().below(hosts_.size())];
     Host& peer = hosts_[world_.random().below(hosts_.size())];
@@ -56,7 +60,7 @@ void GrayFaults::inflict(const GrayFault& fault, Duration length) {
   if (fault.kind == GrayFault::cut && are_peers(*fault.host, *fault.peer)) {
     break_connection(*fault.host, *fault.peer, until);
     break_connection(*fault.peer, *fault.host, until);
-  } else if (fault.kind == GrayFault::lossy && are_peers(*fault.host, *fault.peer)) {
+  } else if ((fault.kind == GrayFault::lossy || fault.kind == GrayFault::long_packets) && are_peers(*fault.host, *fault.peer)) {
     ddb::proto::LinkHealth link{world_.now()};
     link.connected(world_.now());
     count_stalls(*fault.host, *fault.peer, until, link);
@@ -77,6 +81,11 @@ void GrayFaults::inflict(const GrayFault& fault, Duration length) {
     case GrayFault::starved: return starve(*fault.host, until);
     case GrayFault::clock_ahead: return shift_clock(*fault.host, false_date, length);
     case GrayFault::clock_behind: return shift_clock(*fault.host, -false_date, length);
+    case GrayFault::long_packets:
+      for (const Endpoint sender : fault.host->endpoints)
+        for (const Endpoint receiver : fault.peer->endpoints) network_.lose_long_packets(sender, receiver, until);
+      return;
+    case GrayFault::flapping_disk: return flap_disk(fault, until);
     case GrayFault::kinds: break;
   }
 }
@@ -112,6 +121,12 @@ void GrayFaults::count_stalls(const Host& from, const Host& to, Instant until, d
     if (link.is_impaired(world_.now())) core.loses_packets(to.process->store());
     count_stalls(from, to, until, link);
   });
+}
+
+void GrayFaults::flap_disk(const GrayFault& fault, Instant until) {
+  if (world_.now() + flap_period > until) return;
+  inflict({GrayFault::slow_disk, fault.host, nullptr, fault.sync}, flap_length);
+  world_.after(flap_period, [this, fault, until] { flap_disk(fault, until); });
 }
 
 void GrayFaults::starve(Host& host, Instant until) {

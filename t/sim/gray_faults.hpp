@@ -24,7 +24,21 @@ using Hosts = std::deque<Host>;
 Hosts hosts_of(const Processes& processes);
 
 struct GrayFault {
-  enum Kind : uint8_t { cut, one_way, lossy, slow_disk, hung_disk, failing_disk, starved, clock_ahead, clock_behind, kinds };
+  /// Those from `long_packets` on are never drawn.
+  enum Kind : uint8_t {
+    cut,
+    one_way,
+    lossy,
+    slow_disk,
+    hung_disk,
+    failing_disk,
+    starved,
+    clock_ahead,
+    clock_behind,
+    long_packets,
+    flapping_disk,
+    kinds
+  };
 
   Kind kind = cut;
   Host* host = nullptr;
@@ -52,6 +66,7 @@ class GrayFaults {
   void degrade(const Host& from, const Host& to, double share, Instant until);
   void break_connection(const Host& from, const Host& to, Instant until);
   void count_stalls(const Host& from, const Host& to, Instant until, ddb::proto::LinkHealth link);
+  void flap_disk(const GrayFault& fault, Instant until);
   void starve(Host& host, Instant until);
   void shift_clock(Host& host, Duration by, Duration length);
 

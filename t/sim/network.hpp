@@ -7,6 +7,7 @@
 #include <memory>
 #include <set>
 
+#include "codec/archive.hpp"
 #include "proto/wire.hpp"
 #include "world.hpp"
 
@@ -40,7 +41,7 @@ class Network {
     const auto packet = std::make_shared<const ddb::proto::Packet>(std::move(body));
     if (ordered_.contains(from)) broken_.erase({to, from});
     if (ordered_.contains(to)) return send_ordered(from, to, packet);
-    if (lost(next_hop(from), next_hop(to))) return;
+    if (lost(next_hop(from), next_hop(to)) || is_too_long(next_hop(from), next_hop(to), *packet)) return;
     deliver(from, to, packet);
     if (world_.chance(duplication) && !ordered_.contains(from)) deliver(from, to, packet);
   }
@@ -50,6 +51,8 @@ class Network {
 
   /// Until `until`, and despite heal(), the link drops this share of its packets. Below 1 they are sent again, as by TCP.
   void degrade(Endpoint from, Endpoint to, double share, Instant until) { degraded_[{from, to}] = {share, until, {}}; }
+  /// Until `until`, the link drops long packets. Others wait behind each until its connection is replaced.
+  void lose_long_packets(Endpoint from, Endpoint to, Instant until) { degraded_[{from, to}] = {0, until, {}, true}; }
   /// Packets from and to `endpoint` wait until `until`, as if its process did not run.
   void hold(Endpoint endpoint, Instant until) { held_[endpoint] = until; }
 
@@ -74,6 +77,7 @@ class Network {
     double share = 0;
     Instant until;
     Instant blocked_until;  // by a packet that is being sent again
+    bool loses_long = false;
   };
 
   Degraded* find_degraded(Endpoint from, Endpoint to) {
@@ -82,6 +86,14 @@ class Network {
   }
 
   bool lost(Endpoint from, Endpoint to) { return is_cut(from, to) || world_.chance(loss); }
+
+  bool is_too_long(Endpoint from, Endpoint to, const ddb::proto::Packet& packet) {
+    constexpr size_t bytes_max = 1400;
+    Degraded* const link = find_degraded(from, to);
+    if (link == nullptr || !link->loses_long || ddb::codec::encode(packet).size() <= bytes_max) return false;
+    link->blocked_until = world_.now() + 1s;
+    return true;
+  }
 
   /// How long a packet waits for retransmissions, whose timeout doubles each time, and for held endpoints.
   Duration backlog(Endpoint from, Endpoint to) {

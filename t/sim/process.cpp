@@ -7,6 +7,7 @@
 #include "env/span.hpp"
 #include "mvcc/key.hpp"
 #include "oracle/machine.hpp"
+#include "proto/echo.hpp"
 #include "proto/disk_notice.hpp"
 #include "proto/forwarding.hpp"
 #include "replica/sealed.hpp"
@@ -414,6 +415,7 @@ void Process::receive(Endpoint from, const ddb::proto::Packet& packet) {
 
 /// As server/node_server.cpp has it.
 void Process::administer(ddb::replica::RequestToken from, ddb::BytesView body) {
+  if (body == ddb::proto::long_echo()) return answer({from, ddb::Bytes{body}});
   const auto request = ddb::codec::decode<ddb::proto::AdminRequest>(body);
   require(request.has_value(), "a question to a node cannot be read");
   const auto say = [&](const ddb::proto::AdminReply& reply) { answer({from, ddb::codec::encode(reply)}); };
