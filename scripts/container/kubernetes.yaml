@@ -1,5 +1,6 @@
-# A cluster in Kubernetes: StatefulSets of oracles and nodes, and a Deployment of gateways with automatic upkeep.
-# It needs the Secret ddb-certs, and the name of your image in place of "ddb:0.6.0". See ddb-container(7).
+# A cluster in Kubernetes: StatefulSets of oracles and nodes, and Deployments of gateways with automatic upkeep, and of backups.
+# It needs the Secrets ddb-certs and ddb-backup, and the name of your image in place of "ddb:0.6.0". See ddb-container(7).
+# No Kubernetes cluster has run this file.
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: ddb}
@@ -36,6 +37,7 @@ spec:
     metadata: {labels: {app: ddb-oracle}}
     spec:
       automountServiceAccountToken: false
+      terminationGracePeriodSeconds: 60
       securityContext: {runAsNonRoot: true, fsGroup: 7100}
       affinity:
         podAntiAffinity:
@@ -57,7 +59,10 @@ spec:
             - --metrics=0.0.0.0:9101
           envFrom: [{configMapRef: {name: ddb}}]
           env: [{name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]
+          startupProbe: {httpGet: {scheme: HTTPS, port: 9101, path: /healthz}, periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 720}
+          livenessProbe: {httpGet: {scheme: HTTPS, port: 9101, path: /healthz}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
           readinessProbe: {httpGet: {scheme: HTTPS, port: 9101, path: /readyz}, periodSeconds: 5, timeoutSeconds: 2}
+          resources: {requests: {cpu: 250m, memory: 1Gi}, limits: {memory: 1Gi}}
           volumeMounts:
             - {name: data, mountPath: /var/lib/ddb}
             - {name: certs, mountPath: /etc/ddb/certs, readOnly: true}
@@ -94,6 +99,7 @@ spec:
     metadata: {labels: {app: ddb-node}}
     spec:
       automountServiceAccountToken: false
+      terminationGracePeriodSeconds: 60
       securityContext: {runAsNonRoot: true, fsGroup: 7100}
       affinity:
         podAntiAffinity:
@@ -113,7 +119,10 @@ spec:
             - --metrics=0.0.0.0:9102
           envFrom: [{configMapRef: {name: ddb}}]
           env: [{name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]
+          startupProbe: {httpGet: {scheme: HTTPS, port: 9102, path: /healthz}, periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 720}
+          livenessProbe: {httpGet: {scheme: HTTPS, port: 9102, path: /healthz}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
           readinessProbe: {httpGet: {scheme: HTTPS, port: 9102, path: /readyz}, periodSeconds: 5, timeoutSeconds: 2}
+          resources: {requests: {cpu: "1", memory: 4Gi}, limits: {memory: 4Gi}}
           volumeMounts:
             - {name: data, mountPath: /var/lib/ddb}
             - {name: certs, mountPath: /etc/ddb/certs, readOnly: true}
@@ -128,6 +137,13 @@ spec:
   selector: {app: ddb-gateway}
   ports: [{port: 5432}]
 ---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: ddb-gateway}
+spec:
+  maxUnavailable: 1
+  selector: {matchLabels: {app: ddb-gateway}}
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: ddb-gateway}
@@ -138,6 +154,7 @@ spec:
     metadata: {labels: {app: ddb-gateway}}
     spec:
       automountServiceAccountToken: false
+      terminationGracePeriodSeconds: 60
       securityContext: {runAsNonRoot: true, fsGroup: 7100}
       volumes:
         - {name: certs, secret: {secretName: ddb-certs, defaultMode: 0440}}
@@ -148,8 +165,13 @@ spec:
             - ddb-route
             - --pg=0.0.0.0:5432
             - --metrics=0.0.0.0:9103
+            - --drain=30s
           envFrom: [{configMapRef: {name: ddb}}]
+          startupProbe: {httpGet: {scheme: HTTPS, port: 9103, path: /healthz}, periodSeconds: 5, timeoutSeconds: 5, failureThreshold: 720}
+          livenessProbe: {httpGet: {scheme: HTTPS, port: 9103, path: /healthz}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6}
           readinessProbe: {httpGet: {scheme: HTTPS, port: 9103, path: /readyz}, periodSeconds: 5, timeoutSeconds: 2}
+          resources: {requests: {cpu: "1", memory: 2Gi}, limits: {memory: 2Gi}}
+          lifecycle: {preStop: {exec: {command: [sleep, "5"]}}} # until the Service sends no more clients
           volumeMounts:
             - {name: certs, mountPath: /etc/ddb/certs, readOnly: true}
         - name: upkeep
@@ -159,5 +181,34 @@ spec:
             - auto
             - --tsv
           envFrom: [{configMapRef: {name: ddb}}]
+          resources: {requests: {cpu: 100m, memory: 512Mi}, limits: {memory: 512Mi}}
+          volumeMounts:
+            - {name: certs, mountPath: /etc/ddb/certs, readOnly: true}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: ddb-backup}
+spec:
+  replicas: 1
+  selector: {matchLabels: {app: ddb-backup}}
+  template:
+    metadata: {labels: {app: ddb-backup}}
+    spec:
+      automountServiceAccountToken: false
+      terminationGracePeriodSeconds: 60
+      securityContext: {runAsNonRoot: true, fsGroup: 7100}
+      volumes:
+        - {name: certs, secret: {secretName: ddb-certs, defaultMode: 0440}}
+      containers:
+        - name: backup
+          image: ddb:0.6.0
+          args:
+            - ddb-backup
+            - auto
+            - --encrypt-to=$(PUBLIC_KEY)
+            - --keep=7d
+            - $(DESTINATION)
+          envFrom: [{configMapRef: {name: ddb}}, {secretRef: {name: ddb-backup}}]
+          resources: {requests: {cpu: 250m, memory: 1Gi}, limits: {memory: 1Gi}}
           volumeMounts:
             - {name: certs, mountPath: /etc/ddb/certs, readOnly: true}

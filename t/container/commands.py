@@ -61,7 +61,8 @@ def pod(image, name, workload, config_maps):
 def kubernetes(image, objects):
     config_maps = {one["metadata"]["name"]: one["data"] for one in objects if one["kind"] == "ConfigMap"}
     for one in objects:
-        if one["kind"] in ("StatefulSet", "Deployment"):
+        # The pod of the backups would need a bucket.
+        if one["kind"] in ("StatefulSet", "Deployment") and one["metadata"]["name"] != "ddb-backup":
             for ordinal in range(one["spec"]["replicas"]):
                 pod(image, f"{one['metadata']['name']}-{ordinal}", one["spec"], config_maps)
 
