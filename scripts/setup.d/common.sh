@@ -72,7 +72,7 @@ within() {
 
 # backup_as_machine ARGUMENT...: runs ddb-backup with what the machines have: no profile, and no token.
 backup_as_machine() {
-	env -u AWS_PROFILE AWS_CONFIG_FILE=/dev/null AWS_SHARED_CREDENTIALS_FILE=/dev/null AWS_MAX_ATTEMPTS=3 ddb-backup "$@"
+	env -u AWS_PROFILE -u DDB_BACKUP_KEY AWS_CONFIG_FILE=/dev/null AWS_SHARED_CREDENTIALS_FILE=/dev/null AWS_MAX_ATTEMPTS=3 ddb-backup "$@"
 }
 
 # probe_saved_bucket DIRECTORY DESTINATION: tries a write, with only the settings in that directory.

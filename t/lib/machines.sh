@@ -10,7 +10,7 @@ fi
 [ -n "${DDB_TEST_APART-}" ] || test_skip_all 'making namespaces takes root'
 command -v psql >/dev/null || test_skip_all 'psql is missing'
 
-export MACHINES="$trash"
+export MACHINES="$trash" PATH="$top/t/lib/desk:$PATH"
 mount -t tmpfs run /run && ip -batch - <<END || exit
 link set lo up
 link add hub type bridge
@@ -25,17 +25,3 @@ machines() {
 	for machines_number; do "$top/t/lib/machine" "$machines_command" "10.0.0.$machines_number" || return; done
 }
 trap 'machines_status=$?; machines kill $(ip netns list | sed "s/ .*//; s/.*[.]//"); (exit $machines_status); test_cleanup' EXIT
-
-ssh() {
-	ssh_host=${1#root@}
-	shift
-	"$top/t/lib/machine" run "$ssh_host" "$@"
-}
-
-scp() {
-	for scp_target; do :; done
-	scp_host=${scp_target%:*}
-	while [ $# -gt 1 ]; do
-		tar -c -C "$(dirname "$1")" "${1##*/}" | ssh "$scp_host" "cd ${scp_target#*:} && tar -x" && shift || return
-	done
-}

@@ -1,7 +1,9 @@
 // ddb-backup: takes, checks, prunes and restores backups. See ddb-backup(1).
 #include <fmt/format.h>
 #include <signal.h>
+#include <unistd.h>
 
+#include <cstdlib>
 #include <functional>
 #include <optional>
 #include <string>
@@ -53,6 +55,15 @@ struct Arguments {
   bool as_json = false;
 };
 
+/// With a key, backups that are not encrypted are refused, so the environment's is only for the place that it names. Most commands
+/// need no key, and one that was lost must not stop them.
+std::vector<std::string> key_files(const Arguments& arguments) {
+  const char* const place = std::getenv("DDB_BACKUPS");
+  const char* const key = std::getenv("DDB_BACKUP_KEY");
+  const bool applies = arguments.keys.empty() && place != nullptr && key != nullptr && arguments.path == place;
+  return applies && ::access(key, F_OK) == 0 ? std::vector<std::string>{key} : arguments.keys;
+}
+
 /// Null if the path names no bucket.
 Result<std::shared_ptr<backup::Storage>> open_bucket(const Arguments& arguments) {
   if (arguments.path.starts_with(backup::bucket_scheme))
@@ -73,7 +84,7 @@ Result<backup::Archive> open_archive(const Arguments& arguments, const Result<ba
 }
 
 Result<backup::Archive> open_archive(const Arguments& arguments) {
-  return open_archive(arguments, backup::read_private_keys(arguments.keys));
+  return open_archive(arguments, backup::read_private_keys(key_files(arguments)));
 }
 
 /// J31: among several timelines, takes the one that the cluster writes, or else the one that has the moment, and says so.
@@ -157,7 +168,7 @@ Result<void> history(cli::Context& context, const Arguments& arguments) {
   if (!archive) return std::unexpected(archive.error());
   std::vector<std::string> source{arguments.path};
   if (!arguments.endpoint.empty()) source.insert(source.end(), {"--endpoint", arguments.endpoint});
-  for (const std::string& key : arguments.keys) source.insert(source.end(), {"--key", key});
+  for (const std::string& key : key_files(arguments)) source.insert(source.end(), {"--key", key});
   return backup::print_history(context, *archive, source);
 }
 
@@ -223,7 +234,7 @@ void tell_cluster(cli::Context& context, const Arguments& arguments, const backu
 }
 
 Result<void> verify(cli::Context& context, const Arguments& arguments) {
-  const auto keys = backup::read_private_keys(arguments.keys);
+  const auto keys = backup::read_private_keys(key_files(arguments));
   auto archive = open_archive(arguments, keys);
   if (!archive) return std::unexpected(archive.error());
   auto parts = archive->verify();
@@ -276,7 +287,7 @@ Result<void> restore(cli::Context& context, const Arguments& arguments) {
 }
 
 Result<void> rehearse(cli::Context& context, const Arguments& arguments) {
-  const auto keys = backup::read_private_keys(arguments.keys);
+  const auto keys = backup::read_private_keys(key_files(arguments));
   auto archive = open_archive(arguments, keys);
   if (!archive) return std::unexpected(archive.error());
   backup::Parts listed;
