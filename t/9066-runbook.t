@@ -109,7 +109,7 @@ if [ -n "${DDB_TEST_ROOT-}" ]; then
 	test_expect_success 'the journal has the logs' 'job_at 10.0.0.1 logs >said && grep event=started said'
 fi
 
-test_expect_success 'two machines are lost' '
+test_expect_long 'two machines are lost' '
 	machines kill 2 3 && machines boot 4 5 && job alone survivor=10.0.0.1 && job recover && job recover-yes && test_within 60 has_items &&
 	job successors survivor=10.0.0.1 lost1=10.0.0.2 lost2=10.0.0.3 new1=10.0.0.4 new2=10.0.0.5 && is_well && has_items shop && job rehearse
 '

@@ -101,8 +101,9 @@ is_diagnosed() {
 }
 
 serves_long_row() {
-	ddb-route -r "$DDB_RPC" --timeout 10s --no-header -c "CREATE TABLE IF NOT EXISTS long_row (id INTEGER PRIMARY KEY, v);
-		REPLACE INTO long_row VALUES (1, printf('%20000d', 1)); SELECT length(rtrim(v || id)) FROM long_row" | grep -w 20001
+	timeout 15 psql -XAtq -v ON_ERROR_STOP=1 "$DDB_PG" -c "CREATE TABLE IF NOT EXISTS long_row (id int PRIMARY KEY, v text)" \
+		-c "INSERT INTO long_row VALUES (1, repeat('x', 20000)) ON CONFLICT DO NOTHING" -c "SELECT v FROM long_row" >long_row &&
+		test "$(wc -c <long_row)" = 20001
 }
 
 # The last writes begin when all leases from before the fault have ended, which takes 10 seconds.
@@ -138,6 +139,9 @@ while read -r cell fault role peer cause; do
 	if [ "$fault" = healthy ]; then
 		test_set_up 'a cluster' new_cluster
 		test_expect_success 'a healthy cluster under full load raises no alarm, and moves no leader' stays_calm
+	elif [ "$fault" = long-packets ] && ! command -v psql >/dev/null; then
+		test_skip "$cell" 'psql is missing'
+		continue
 	elif [ "$cause" = link ] && [ -z "$apart" ]; then
 		test_skip "$cell" "$faults_need"
 		continue
