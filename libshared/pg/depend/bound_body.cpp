@@ -40,6 +40,8 @@ std::optional<std::set<std::string>> objects_in_bound_body(const sql::SchemaObje
   const auto tree = Tree::of(definition);
   if (!tree) return std::nullopt;
   const Node& body = tree->root()["sql_body"];
+  // These may need a key, which a dump adds after all functions.
+  if (!nodes_with(body, "groupClause").empty() || !nodes_with(body, "conname").empty()) return std::nullopt;
   const auto common_tables = nodes_with(body, "ctename");
   std::set<std::string> out;
   for (const Node* const relation : nodes_with(body, "relname")) {

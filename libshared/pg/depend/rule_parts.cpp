@@ -56,14 +56,9 @@ void add_changed_relation(sql::BoundText& action, const sql::Schema& schema) {
       add_column(names.back().text(), column->offset());
   if (!upsert["infer"]["indexElems"]) return;
   // The tree has no places for the keys of ON CONFLICT.
-  const SourceText source{action.source};
-  const Tokens& tokens = source.tokens();
-  size_t token = source.token_at(upsert["infer"].offset()) + 1;
-  for (const Node& key : upsert["infer"]["indexElems"]) {
-    if (key["name"]) add_column(key["name"].text(), tokens[token].offset);
-    while (token < tokens.last() && !tokens.is(token, ",") && !tokens.is(token, ")")) token = tokens.next_outside(token);
-    ++token;
-  }
+  const std::vector<Extent> places = SourceText{action.source}.list_at(upsert["infer"].offset());
+  for (size_t i = 0; i < places.size(); ++i)
+    if (const Node& key = upsert["infer"]["indexElems"].at(i); key["name"]) add_column(key["name"].text(), places[i].begin);
 }
 
 }  // namespace
