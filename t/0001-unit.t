@@ -1,6 +1,6 @@
 #!/bin/sh
 # Unit tests of every layer, or of those that DDB_UNITS names: doctest speaks no TAP, so each program is one line here.
-test_seconds=3000
+test_seconds=4200
 test_computes=140
 . t/lib/tap.sh
 

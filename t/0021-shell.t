@@ -29,7 +29,7 @@ git -C "$top" diff --find-renames=30% --diff-filter=A --name-only 763055b -- 't/
 
 test_expect_success 'tests are clean POSIX sh' '
 	mkdir t && cp "$top"/t/*.t t && xargs --no-run-if-empty perl -i "$top/t/lib/unquote.pl" <new &&
-	check_tests t/*.t "$top"/t/lib/*.sh "$top/t/lib/machine" "$top/t/lib/systemctl"
+	check_tests t/*.t "$top"/t/lib/*.sh "$top"/t/lib/desk/* "$top/t/lib/machine" "$top/t/lib/systemctl"
 '
 
 test_done

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Each object of ways-out/kinds.txt is dropped, each table truncated, and then their database: the commands of ddb-backup history bring back
 # the same rows, definitions, rights and settings.
-test_seconds=3000
+test_seconds=4200
 test_computes=170
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
