@@ -194,7 +194,8 @@ def copy_by(command):
 def pg_dump(into_postgresql):
     def reload(run, source, target, copy):
         # A dump has no locale, so whoever loads one chooses that of the original.
-        (locales,) = source.administer(f"SELECT daticulocale FROM pg_database WHERE datname = '{run.database}'")
+        query = "SELECT daticulocale FROM pg_database WHERE datname = current_database()"
+        (locales,) = source.administer(query, database=run.database)
         ((locale,),) = locales.rows
         run.create_database(target, copy, f"TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE '{locale}'" if locale else "")
         addresses = shlex.quote(source.ports.address(run.database)), shlex.quote(target.ports.address(copy))
