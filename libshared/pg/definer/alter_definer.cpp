@@ -146,6 +146,8 @@ std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
       if (sequence) store_key_sequence(first.renamed.empty() ? first.renamed_to : command.table, *sequence);
     });
     if (has_partitions) PartitionAlteration{*this, relations_, command}.follow(*before, first);
+    if (has_partitions && first.constraint.empty() && !PartitionAlteration::follows(first))
+      PartitionAlteration{*this, relations_, command}.adopt_keys(*before);
     rest = rest.subspan(count);
   }
   routines_.give_triggers(triggers);

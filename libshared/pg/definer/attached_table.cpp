@@ -118,6 +118,8 @@ std::vector<const sql::Table*> with_ancestors(const sql::Schema& schema, const s
   return out;
 }
 
+bool has_same_body(const IndexView& one, const IndexView& other) { return index_body(one) == index_body(other); }
+
 bool has_index_like(const std::vector<const sql::Table*>& tables, const IndexView& index) {
   const std::string body = index_body(index);
   const auto is_like = [&](const IndexView& one) {

@@ -32,6 +32,8 @@ class AttachedTable {
 
 /// Returns a table and those that it is a partition of, the root last.
 std::vector<const sql::Table*> with_ancestors(const sql::Schema& schema, const std::string& table);
+/// True if both have the same keys and condition.
+bool has_same_body(const IndexView& one, const IndexView& other);
 /// True if one of the tables has an index with the same keys, condition and uniqueness.
 bool has_index_like(const std::vector<const sql::Table*>& tables, const IndexView& index);
 

@@ -38,6 +38,18 @@ const sql::Index* own_primary_key(const sql::Table& partition) {
   return found == partition.indexes.end() ? nullptr : &*found;
 }
 
+/// nullptr: the partition has no such constraint of its own.
+const sql::Index* own_key_like(const sql::Table& partition, const IndexView& key) {
+  const std::vector<IndexView> views = indexes_of(partition);
+  for (const sql::Index& index : partition.indexes) {
+    const auto own = std::ranges::find(views, oid_of(index.id), &IndexView::oid);
+    if (is_inherited(index.id) || own == views.end() || !own->constraint || !own->unique) continue;
+    const bool is_same_kind = descriptor_of(index).uniqueness.primary == key.primary && own->deferrable == key.deferrable;
+    if (is_same_kind && has_same_body(*own, key)) return &index;
+  }
+  return nullptr;
+}
+
 /// 42P16: the column is in the partition's own primary key.
 void check_partition_may_be_null(const sql::Table& partition, const std::string& column) {
   const sql::Index* const key = own_primary_key(partition);
@@ -72,7 +84,7 @@ void PartitionAlteration::act(const sql::Schema& before, const Partition& partit
   } else if (const auto key = sql::parse_add_primary_key(text)) {
     text = primary_key_index(table, partition, *key);
   }
-  if (relations_.index_partition(text)) return;
+  if (relations_.index_partition(text)) return adopt_keys(before);
   const sql::Head head = sql::parse_statement(text).head;
   if (head.object.empty() ? head.kind == sql::StatementKind::select : !sql::same_name(head.object.back(), partition.name))
     return change_sequence(before, text);
@@ -226,6 +238,19 @@ void PartitionAlteration::follow(const sql::Schema& before, const AlterCommand::
     store_.put(partition);
   }
   if (!action.dropped.empty()) store_.drop_unused(partition_sequences(before, root, action.dropped));
+}
+
+void PartitionAlteration::adopt_keys(const sql::Schema& before) {
+  const auto after = with_temporaries();
+  const sql::Table *const was = before.find_table(command_.table), *const is = after->find_table(command_.table);
+  if (was == nullptr || is == nullptr) return;
+  const std::vector<IndexView> earlier = indexes_of(*was);
+  for (const IndexView& key : indexes_of(*is)) {
+    if (!key.constraint || !key.unique || std::ranges::count(earlier, key.name, &IndexView::name) > 0) continue;
+    for (const Partition& below : partitions_of(*after, command_.table))
+      if (const sql::Index* const own = own_key_like(*after->find_table(below.name), key))
+        execute({"DROP INDEX " + sql::quote_name(own->name)});
+  }
 }
 
 /// Translates the partition's own DEFAULTs, CHECKs and indexes again, for the types that the root's columns have now.

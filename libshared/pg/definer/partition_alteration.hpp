@@ -22,6 +22,8 @@ class PartitionAlteration : public Definer {
   static bool follows(const AlterCommand::Action& action);
   /// Call it after each action on a root, in the same transaction. `before`: the schema before that, with partitions as tables.
   void follow(const sql::Schema& before, const AlterCommand::Action& action);
+  /// Call it after an action that may have added a key. As in PostgreSQL, that takes the place of an equal key of each partition.
+  void adopt_keys(const sql::Schema& before);
 
  private:
   void act(const sql::Schema& before, const Partition& partition, const AlterCommand::Action& action);
