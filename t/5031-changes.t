@@ -217,6 +217,13 @@ test_expect_success 'J5: a feed that slept within its hold goes on; one that sle
 	ddb-changes --once --sql --cursor copy | sqlite3 copy.db && is_copy
 '
 
+test_expect_success 'J5: --hold 0 keeps the changes until they are told, and also releases them if that fails' '
+	holds() { ddb-oracle get --prefix collect/keep/ | grep -c "/ending"; } &&
+	ddb-changes --once --cursor ending && sql "UPDATE account SET cents = cents + 1 WHERE id = 21" &&
+	! ddb-changes --once --cursor ending --hold 0 --exec "ddb-oracle get --prefix collect/keep/ >during; false" &&
+	grep "/ending" during && test "$(holds)" = 0 && ddb-changes --once --cursor ended --hold 0 && test "$(holds)" = 0
+'
+
 # A read of the present waits for them.
 has_locks() {
 	! ddb-route --timeout 500ms -c "SELECT count(*) FROM near" >/dev/null 2>&1

@@ -256,6 +256,7 @@ class Feed {
       connection_.sleep(due - net::Loop::now());
       done = look();
     }
+    if (is_hold_extended_) (void)hold_.place(position_.at, options_.hold);
     return !done && done.error().code == Code::too_old ? gone() : done;
   }
 
@@ -352,7 +353,12 @@ class Feed {
     pin_ = *std::move(pin);
     if (position_.id == 0) position_.id = net::entropy();
     FeedMark::sweep(connection_);
-    return save();
+    if (options_.cursor.empty()) return {};
+    if (auto written = write_position(); !written) return written;
+    // The pin protects only after some seconds, so a short --hold must not apply before the waiting changes are read.
+    is_hold_extended_ = options_.hold < hold_while_running;
+    if (!is_hold_extended_) hold_due_ = net::Loop::now() + idle_save_interval;
+    return hold_.place(position_.at, std::max(options_.hold, hold_while_running));
   }
 
   /// Without a cursor nothing is known of the schema at `from` but what the tables say of their past.
@@ -410,10 +416,15 @@ class Feed {
   /// The hold moves after the cursor, and less often.
   Result<void> save() {
     if (options_.cursor.empty()) return {};
-    if (auto written = connection_.aside([&] { return write_cursor(options_.cursor, position_); }); !written) return written;
+    if (auto written = write_position(); !written) return written;
     if (!options_.once && net::Loop::now() < hold_due_) return {};
     hold_due_ = net::Loop::now() + idle_save_interval;
+    is_hold_extended_ = false;
     return hold_.place(position_.at, options_.hold);
+  }
+
+  Result<void> write_position() {
+    return connection_.aside([&] { return write_cursor(options_.cursor, position_); });
   }
 
   /// J5: says from when on there is data.
@@ -431,6 +442,7 @@ class Feed {
   ChangeFinder finder_{connection_};
   Hold hold_;
   Instant hold_due_{};
+  bool is_hold_extended_ = false;  // beyond --hold
   Timestamp marked_;
   std::optional<File> lock_;
   std::optional<MetaMirror> mirror_;

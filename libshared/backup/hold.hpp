@@ -11,6 +11,8 @@ namespace ddb::backup {
 
 /// A daily job may be an hour late.
 constexpr Duration hold_usual = std::chrono::hours{25};
+/// At least, until a process has read what it has come for.
+constexpr Duration hold_while_running = std::chrono::minutes{10};
 
 class Hold {
  public:

@@ -18,7 +18,6 @@ namespace {
 using proto::BackupMode;
 using proto::BackupReport;
 
-constexpr Duration hold_while_running = std::chrono::minutes{10};
 constexpr Duration closing_wait = std::chrono::milliseconds{400};  // then an increment wakes no range (F5, F11)
 constexpr Duration yield_pause = std::chrono::seconds{3};          // a standby asks for the lock more often
 constexpr Duration level_interval = std::chrono::seconds{10};
