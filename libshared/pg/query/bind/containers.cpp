@@ -206,7 +206,8 @@ Value bind_cast(Binder& binder, const Node& node, Scope& scope) {
   if (type.type == regproc && is_integer(value.type()) && node["typeName"]["names"].back().text() == "regprocedure")
     return resolve_implied(binder, "regprocedure", {value});
   if (type.type == regclass && value.form == Form::untyped) value = text_constant(binder.context.stored_text(value.literal));
-  if (type.type == oid::regtype && value.form == Form::untyped &&
+  // A qualified name needs no search path, and must not be taken for one word with a dot.
+  if (type.type == oid::regtype && value.form == Form::untyped && !value.literal.contains('.') &&
       made_type(binder.context.schema, NameResolver{binder.context.schema, binder.context.path}.type("", value.literal)))
     value = text_constant(binder.context.stored_name("", value.literal));
   return cast(binder, std::move(value), type);
