@@ -1,6 +1,7 @@
 #include "sql/session/row_checker.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sqlite3.h>
 
 #include <charconv>
@@ -95,6 +96,18 @@ std::string orphans_query(const AlterTable& added, const Schema& schema, const P
       values, quote_name(parent->name), quote_name(child->name), equal, filled);
 }
 
+/// The same for any other foreign key, if its table has keys that are NOT VALID: their violations are no concern of the new one.
+std::string orphans_beside_invalid_keys(const AlterTable& added, const Schema& schema) {
+  const Table* const child = added.change == AlterTable::Change::add_foreign_key ? schema.find_table(added.table) : nullptr;
+  if (child == nullptr || !decode_foreign_key(added.text).valid) return {};
+  const auto& keys = descriptor_of(*child).foreign_keys;
+  std::vector<size_t> invalid;  // the key that was declared last has number 0
+  for (size_t i = 0; i < keys.size(); ++i)
+    if (!keys[i].valid && !same_name(keys[i].name, added.name)) invalid.push_back(keys.size() - 1 - i);
+  const auto all = invalid.empty() ? "" : foreign_key_check_query(schema, child).value_or("");
+  return all.empty() ? "" : fmt::format("SELECT 1 FROM ({}) WHERE fkid NOT IN ({}) LIMIT 1", all, fmt::join(invalid, ", "));
+}
+
 }  // namespace
 
 SqlError violation_of(const AlterTable& constraint) {
@@ -124,6 +137,7 @@ std::optional<AlterTable> constraint_added_by(std::string_view ddl) {
 
 SqlResult<bool> RowChecker::finds_violation(const AlterTable& constraint, StatementOptions options) {
   std::string query = orphans_query(constraint, *txn_.present_schema(), block_.postponed());
+  if (query.empty()) query = orphans_beside_invalid_keys(constraint, *txn_.present_schema());
   if (query.empty()) query = unfit_rows(constraint);
   const ParsedStatement s = parse_statement(query);
   if (s.tokens.empty()) return false;
