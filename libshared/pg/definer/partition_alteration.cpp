@@ -44,7 +44,8 @@ const sql::Index* own_key_like(const sql::Table& partition, const IndexView& key
   for (const sql::Index& index : partition.indexes) {
     const auto own = std::ranges::find(views, oid_of(index.id), &IndexView::oid);
     if (is_inherited(index.id) || own == views.end() || !own->constraint || !own->unique) continue;
-    const bool is_same_kind = descriptor_of(index).uniqueness.primary == key.primary && own->deferrable == key.deferrable;
+    const bool is_same_kind = descriptor_of(index).uniqueness.primary == key.primary && own->deferrable == key.deferrable &&
+                              own->deferred == key.deferred;
     if (is_same_kind && has_same_body(*own, key)) return &index;
   }
   return nullptr;
@@ -248,9 +249,16 @@ void PartitionAlteration::adopt_keys(const sql::Schema& before) {
   for (const IndexView& key : indexes_of(*is)) {
     if (!key.constraint || !key.unique || std::ranges::count(earlier, key.name, &IndexView::name) > 0) continue;
     for (const Partition& below : partitions_of(*after, command_.table))
-      if (const sql::Index* const own = own_key_like(*after->find_table(below.name), key))
-        execute({"DROP INDEX " + sql::quote_name(own->name)});
+      if (const sql::Index* const own = own_key_like(*after->find_table(below.name), key)) drop_adopted(*own);
   }
+}
+
+/// A key that is all of its statement has committed by now, so the statement must not fail.
+void PartitionAlteration::drop_adopted(const sql::Index& own) {
+  const bool has_committed = !transaction().is_open();
+  const auto done = define::caught([&] { execute({"DROP INDEX " + sql::quote_name(own.name)}); });
+  if (done || !has_committed) return must(done);
+  notice(Severity::warning, "01000", "key " + own.name + " stays beside the new one: " + done.error().error.message);
 }
 
 /// Translates the partition's own DEFAULTs, CHECKs and indexes again, for the types that the root's columns have now.

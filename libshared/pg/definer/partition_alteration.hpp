@@ -27,6 +27,7 @@ class PartitionAlteration : public Definer {
 
  private:
   void act(const sql::Schema& before, const Partition& partition, const AlterCommand::Action& action);
+  void drop_adopted(const sql::Index& own);
   void add(const Partition& partition, OwnConstraint constraint);
   std::string primary_key_index(const sql::Table& table, const Partition& partition, const sql::AddPrimaryKey& key);
   void change_sequence(const sql::Schema& before, const std::string& statement);
