@@ -1,20 +1,30 @@
 #include "backup/history.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <iterator>
+#include <memory>
+#include <optional>
+#include <set>
+#include <tuple>
 #include <utility>
 
 #include "codec/archive.hpp"
 #include "proto/held_ids.hpp"
 #include "proto/meta_list.hpp"
+#include "sql/access/listing.hpp"
+#include "sql/access/scopes.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/comments.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/partition_tree.hpp"
+#include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
@@ -39,15 +49,15 @@ void add_cascades(const sql::Schema& schema, std::vector<std::string>& tables) {
 
 /// The statement that adds the key to its table again.
 std::string add_key_text(const sql::ForeignKey& key) {
-  const sql::ParsedStatement s = sql::parse_statement(key.child->sql);
+  const auto& declared = *std::ranges::find(descriptor_of(*key.child).foreign_keys, key.text.first,
+                                            [](const auto& one) { return one.tokens.first; });
   std::string text = "ALTER TABLE " + sql::quote_name(key.child->name) + " ADD ";
   if (!key.name.empty()) text += "CONSTRAINT " + sql::quote_name(key.name) + " ";
-  text += "FOREIGN KEY (";
-  for (const size_t& column : key.child_columns)
-    text += (&column == key.child_columns.data() ? "" : ", ") + sql::quote_name(key.child->columns[column].name);
-  const size_t body = key.text.first + (s.is(key.text.first, "CONSTRAINT") ? 2 : 0);
-  const size_t parent = s.is(body, "FOREIGN") ? sql::skip_parentheses(s, body + 2, key.text.last) : body;
-  return text + ") " + std::string{s.cut({parent, key.text.last})};
+  const sql::ParsedStatement s = sql::parse_statement(declared.sql);
+  if (s.is(0, "FOREIGN")) return text + declared.sql;
+  const std::string whole =
+      fmt::format("FOREIGN KEY ({}) {}", sql::quote_name(declared.columns.front()), sql::with_comment_behind(s, 0, ""));
+  return text + sql::with_comment_behind(sql::parse_statement(whole), 0, declared.comment);
 }
 
 /// The same, and a key of one partition comes with the CHECK that says which rows it holds for, unless the table
@@ -77,15 +87,53 @@ bool is_moot_index(const Loss& loss, const std::vector<Loss>& all, const sql::Sc
          std::ranges::none_of(sql::partitions_of(last, s.own_name(s.head.on_table)), has_it);
 }
 
+Loss::Kind kind_of(const sql::SchemaObject& object) {
+  switch (object.kind()) {
+    case sql::ObjectKind::partition: return Loss::Kind::table;
+    case sql::ObjectKind::routine: return Loss::Kind::function;
+    case sql::ObjectKind::schema: return Loss::Kind::schema;
+    case sql::ObjectKind::extension: return Loss::Kind::extension;
+    case sql::ObjectKind::collation: return Loss::Kind::collation;
+    default: return sql::is_type_kind(object.kind()) ? Loss::Kind::type : Loss::Kind::view;
+  }
+}
+
+/// Of objects that went together, the kind that names the loss: a table before all, and otherwise what the others depended on.
+Loss::Kind leading_kind(const std::set<Loss::Kind>& kinds) {
+  using enum Loss::Kind;
+  for (const Loss::Kind kind : {table, schema, extension, collation, type, function, sequence})
+    if (kinds.contains(kind)) return kind;
+  return view;
+}
+
+/// Returns the grants and default privileges that a change has revoked on objects that have stayed.
+sql::Access revoked_rights(const sql::Access& was, const sql::Schema& is) {
+  const auto stays = [&](uint64_t id) {
+    return id == sql::the_database || id == sql::public_schema || is.tables.contains(id) || is.objects().contains(id);
+  };
+  const sql::Access none, &now = is.access ? *is.access : none;
+  std::map<std::tuple<uint64_t, uint32_t, uint64_t>, sql::Rightset> kept;
+  for (const sql::Grant& grant : now.grants) kept[{grant.object, grant.column, grant.role}] |= grant.rights;
+  sql::Access revoked;
+  std::ranges::copy_if(was.grants, std::back_inserter(revoked.grants), [&](const sql::Grant& grant) {
+    return stays(grant.object) && (grant.rights & ~kept[{grant.object, grant.column, grant.role}]) != 0;
+  });
+  std::ranges::copy_if(was.defaults, std::back_inserter(revoked.defaults), [&](const sql::DefaultGrant& grant) {
+    return stays(grant.schema) && std::ranges::count(now.defaults, grant) == 0;
+  });
+  return revoked;
+}
+
 /// What one schema has and the next has not.
 class Comparison {
  public:
-  /// `blank` has the moments and the database.
-  Comparison(const sql::Schema& was, const sql::Schema& is, Loss blank, std::vector<Loss>& losses)
-      : was_{was}, is_{is}, blank_{std::move(blank)}, losses_{losses} {}
+  /// `roles`: those before the change. `blank` has the moments and the database.
+  Comparison(const sql::Schema& was, const sql::Schema& is, const sql::Access& roles, Loss blank, std::vector<Loss>& losses)
+      : was_{was}, is_{is}, roles_{roles}, blank_{std::move(blank)}, losses_{losses} {}
 
   /// `with_rows`: the change may have deleted rows of other tables too. Newest last, so that tables are shown above what refers to them.
   void run(bool with_rows) {
+    const auto first = static_cast<std::ptrdiff_t>(losses_.size());
     for (const auto& [id, table] : was_.tables) {
       if (const auto now = is_.tables.find(id); now != is_.tables.end()) {
         compare(table, now->second);
@@ -93,14 +141,12 @@ class Comparison {
         add(Loss::Kind::replaced_table, table.name).restore = {table.name};
       }
     }
-    for (const auto& [id, trigger] : was_.triggers) {
-      const bool stays = std::ranges::any_of(
-          is_.triggers, [&](const auto& other) { return other.first == id || sql::same_name(other.second.name, trigger.name); });
-      if (!stays && is_there(trigger.table) && is_there(descriptor_of(trigger).relation))
-        add(Loss::Kind::trigger, trigger.name).definition = trigger.sql;
-    }
+    for (const auto& [id, trigger] : was_.triggers) compare(trigger);
     // A partition with a new id may have all its rows, as after DETACH and ATTACH, so only the journal's `emptied` lists those.
     add_relations(with_rows);
+    // Rights return last, when the policies that limit them are back.
+    if (auto revoked = std::ssize(losses_) > first ? revoked_with_objects() : std::nullopt)
+      losses_.insert(losses_.begin() + first, *std::move(revoked));
   }
 
  private:
@@ -110,6 +156,61 @@ class Comparison {
     Loss& loss = losses_.emplace_back(blank_);
     loss.kind = kind;
     loss.objects = {std::move(object)};
+    return loss;
+  }
+
+  /// A part of `table` that `definition` makes again.
+  Loss& define(Loss::Kind kind, std::string object, const std::string& table, std::string definition) {
+    Loss& loss = add(kind, std::move(object));
+    loss.prerequisites.add(was_, table, definition);
+    loss.prerequisites.add_called_by(was_, definition);
+    loss.definition = std::move(definition);
+    return loss;
+  }
+
+  /// DROP OWNED takes a role out of a policy by defining that again.
+  void compare(const sql::Trigger& was) {
+    const auto namesake = std::ranges::find_if(
+        is_.triggers, [&](const auto& other) { return other.first == was.id || sql::same_name(other.second.name, was.name); });
+    if (!is_there(was.table) || !is_there(descriptor_of(was).relation)) return;
+    std::string definition = was.sql;
+    if (namesake != is_.triggers.end()) {
+      const auto before = was.sql == namesake->second.sql ? std::nullopt : sql::Policy::of(was);
+      const auto after = before ? sql::Policy::of(namesake->second) : std::nullopt;
+      if (!after || after->roles.size() >= before->roles.size()) return;
+      definition = fmt::format("BEGIN; DROP TRIGGER {}; {}; COMMIT", sql::quote_name(namesake->second.name), was.sql);
+    }
+    Loss& loss = add(Loss::Kind::trigger, was.name);
+    loss.definition = std::move(definition);
+    loss.prerequisites.add(was_, was.table, was.sql);
+    loss.prerequisites.add_named_by(was_, was.sql);
+    loss.prerequisites.add_roles_of(roles_, was);
+  }
+
+  /// DROP OWNED takes the rights on others' objects in the same change as the role's own objects.
+  std::optional<Loss> revoked_with_objects() const {
+    if (!was_.access) return std::nullopt;
+    auto revoked = std::make_shared<const sql::Access>(revoked_rights(*was_.access, is_));
+    if (revoked->grants.empty() && revoked->defaults.empty()) return std::nullopt;
+    sql::Schema lost = is_;
+    lost.access = revoked;
+    Loss loss = blank_;
+    loss.kind = Loss::Kind::grants;
+    loss.prerequisites.add_roles_of(roles_, *revoked);
+    std::vector<std::string> statements = sql::database_statements(lost, roles_);
+    if (!statements.empty()) loss.objects.emplace_back("the database");
+    std::set<uint64_t> objects;
+    for (const sql::Grant& grant : revoked->grants) objects.insert(grant.object);
+    for (const uint64_t id : objects) {
+      const std::string name{sql::stored_name_of_object(lost, id)};
+      const auto own = name.empty() ? std::vector<std::string>{} : sql::restoring_statements(lost, roles_, id);
+      if (own.empty()) continue;
+      statements.insert(statements.end(), own.begin(), own.end());
+      loss.objects.push_back(name);
+      loss.prerequisites.add(is_, name, fmt::format("{}", fmt::join(own, "; ")));
+    }
+    if (statements.empty()) return std::nullopt;
+    loss.definition = fmt::format("BEGIN; {}; COMMIT", fmt::join(statements, "; "));
     return loss;
   }
 
@@ -128,16 +229,17 @@ class Comparison {
     for (size_t i = 0; i < std::min(was.columns.size(), before.columns.size()); ++i) {
       const sql::Column* const now = is.column(was.columns[i].id);
       if (now == nullptr || !now->default_sql.empty() || before.columns[i].default_value.empty()) continue;
-      add(Loss::Kind::default_value, was.name + "." + was.columns[i].name).definition = fmt::format(
-          "{} ALTER COLUMN {} SET DEFAULT {}", alter, sql::quote_name(now->name), s.cut(before.columns[i].default_value));
+      define(Loss::Kind::default_value, was.name + "." + was.columns[i].name, is.name,
+             fmt::format("{} ALTER COLUMN {} SET DEFAULT {}", alter, sql::quote_name(now->name),
+                         s.cut(before.columns[i].default_value)));
     }
     if (after.checks.size() >= before.checks.size() || is.columns.size() < was.columns.size()) return;
     const auto names = sql::named_constraints(was, {});
     for (size_t i = 0; i < before.checks.size(); ++i) {
       const auto& check = before.checks[i];
       if (check.serves_partitions || std::ranges::count(after.checks, check.sql, &sql::TableDescriptor::Check::sql) > 0) continue;
-      add(Loss::Kind::check, names[i].name).definition =
-          fmt::format("{} ADD CONSTRAINT {} {}", alter, sql::quote_name(names[i].name), check.sql);
+      define(Loss::Kind::check, names[i].name, is.name,
+             fmt::format("{} ADD CONSTRAINT {} {}", alter, sql::quote_name(names[i].name), check.sql));
     }
   }
 
@@ -153,7 +255,7 @@ class Comparison {
       const auto namesake = std::ranges::find(is.indexes, index.name, &sql::Index::name);  // a copy of the rows has new ids
       const sql::Index* const now = was.rows != is.rows && namesake != is.indexes.end() ? &*namesake : is.index(index.id);
       const bool goes = index.state == sql::IndexState::public_ && (now == nullptr || now->state != sql::IndexState::public_);
-      if (goes && !index.sql.empty()) add(Loss::Kind::index, index.name).definition = index.sql;
+      if (goes && !index.sql.empty()) define(Loss::Kind::index, index.name, was.name, index.sql);
     }
     const auto kept = sql::foreign_keys(is_, is);
     for (const sql::ForeignKey& key : sql::foreign_keys(was_, was)) {
@@ -164,8 +266,9 @@ class Comparison {
                                   [&](size_t a, size_t b) { return was.columns[a].id == is.columns[b].id; });
       };
       if (skips_partitions && (!key.condition.empty() || key.name.ends_with(sql::shared_key_suffix))) continue;
-      if (std::ranges::none_of(kept, is_same))
-        add(Loss::Kind::foreign_key, was.name + " to " + key.parent_name).definition = key_definition(key, is);
+      if (std::ranges::any_of(kept, is_same)) continue;
+      Loss& loss = define(Loss::Kind::foreign_key, was.name + " to " + key.parent_name, was.name, key_definition(key, is));
+      loss.prerequisites.add(was_, key.parent_name, loss.definition);
     }
   }
 
@@ -189,13 +292,16 @@ class Comparison {
       for (std::string& name : sql::sequences_of(was_, table)) owned.push_back(std::move(name));
     }
     std::erase_if(loss.objects, [&](const std::string& name) { return std::ranges::count(owned, name) > 0; });
-    loss.kind = loss.objects.empty() ? Loss::Kind::view : Loss::Kind::table;
+    std::set<Loss::Kind> kinds;
+    for (const std::string& name : loss.objects)
+      kinds.insert(sql::Sequence::of(*was_.find_table(name)) ? Loss::Kind::sequence : Loss::Kind::table);
     for (const auto& [id, view] : was_.objects()) {
       if (is_.objects().contains(id) || is_there(view.name)) continue;
       loss.objects.push_back(view.name);
-      if (view.kind() == sql::ObjectKind::partition) loss.kind = Loss::Kind::table;
+      kinds.insert(kind_of(view));
     }
     if (loss.objects.empty()) return;
+    loss.kind = leading_kind(kinds);
     for (const auto& [id, table] : was_.tables)
       if (table.group && table.group->tenant != 0 && !is_there(table.name) && !is_.tables.contains(id)) add_grouping(table);
     loss.restore = loss.objects;
@@ -205,6 +311,7 @@ class Comparison {
 
   const sql::Schema& was_;
   const sql::Schema& is_;
+  const sql::Access& roles_;
   const Loss blank_;
   std::vector<Loss>& losses_;
 };
@@ -216,6 +323,12 @@ Result<const sql::Schema*> History::schema(uint64_t database) {
   auto read = replay_.schema(database);
   if (!read && read.error().code != Code::not_found) return std::unexpected(read.error());
   return &(schemas_[database] = read ? *std::move(read) : sql::Schema{});
+}
+
+Result<std::shared_ptr<const sql::Access>> History::roles() {
+  const auto main = schema(0);
+  if (!main) return std::unexpected(main.error());
+  return (*main)->access ? (*main)->access : std::make_shared<const sql::Access>();
 }
 
 Result<void> History::add(const Head& head) {
@@ -244,6 +357,8 @@ Result<void> History::compare_ends(const Head& head, const std::set<uint64_t>& d
   Replay end = replay_;
   end.pass(head);
   auto names = replay_.database_names();
+  const auto earlier_roles = roles();
+  if (!earlier_roles) return std::unexpected(earlier_roles.error());
   for (const uint64_t number : databases) {
     if (number != 0 && !names.contains(number)) continue;
     const Loss blank{
@@ -252,7 +367,7 @@ Result<void> History::compare_ends(const Head& head, const std::set<uint64_t>& d
     if (!was) return std::unexpected(was.error());
     const auto is = end.schema(number);
     if (!is && is.error().code != Code::not_found) return std::unexpected(is.error());
-    is ? Comparison{**was, *is, blank, losses_}.run(false) : losses_.push_back(blank);
+    is ? Comparison{**was, *is, **earlier_roles, blank, losses_}.run(false) : losses_.push_back(blank);
   }
   return {};
 }
@@ -267,6 +382,9 @@ bool History::takes_away(const env::MetaOp& op) const {
 Result<void> History::follow(const sql::JournalRecord& record) {
   const proto::JournalEntry& entry = record.entry;
   if (!entry.emptied.empty()) return note_emptied(entry);
+  const bool may_lose = std::ranges::any_of(entry.ops, [&](const env::MetaOp& op) { return takes_away(op); });
+  const auto earlier_roles = may_lose ? roles() : nullptr;
+  if (!earlier_roles) return std::unexpected(earlier_roles.error());
   std::map<uint64_t, sql::Schema> before;
   for (const env::MetaOp& op : entry.ops) {
     const uint64_t number = proto::database_of_meta_key(op.key);
@@ -291,7 +409,7 @@ Result<void> History::follow(const sql::JournalRecord& record) {
     if (!is) return std::unexpected(is.error());
     const Loss blank{
         .before = entry.at.prev(), .after = entry.at, .database = replay_.database_names()[number], .number = number};
-    Comparison{was, **is, blank, losses_}.run(record.with_rows);
+    Comparison{was, **is, **earlier_roles, blank, losses_}.run(record.with_rows);
   }
   return {};
 }
@@ -320,6 +438,12 @@ Result<std::vector<Loss>> History::losses() {
   for (const auto& [number, name] : last_names) numbers[name] = number;
   for (const Loss& loss : losses_)
     if (loss.kind == Loss::Kind::database) last_names.try_emplace(loss.number, loss.database);
+  std::map<std::pair<uint64_t, std::string>, Timestamp> last_drops;  // by database and name
+  for (const Loss& loss : losses_)
+    for (const std::string& name : loss.kind == Loss::Kind::rows ? std::vector<std::string>{} : loss.restore)
+      last_drops[{loss.number, name}] = loss.after;
+  const auto last_roles = roles();
+  if (!last_roles) return std::unexpected(last_roles.error());
   std::vector<Loss> losses = losses_;
   for (Loss& loss : losses) {
     // Another database may have the old name now.
@@ -332,6 +456,12 @@ Result<std::vector<Loss>> History::losses() {
     const auto last = schema(number->second);
     if (!last) return std::unexpected(last.error());
     if (is_moot_index(loss, losses_, **last)) loss.definition.clear();
+    const auto returns = [&](const std::string& name) {
+      const auto dropped = last_drops.find({loss.number, name});
+      return dropped != last_drops.end() && dropped->second >= loss.after;
+    };
+    const auto change = loss.prerequisites.first_change(**last, number->second == loss.number, returns);
+    loss.obstacle = change ? *change : loss.prerequisites.first_change(**last_roles, true).value_or("");
     loss.merges = loss.kind == Loss::Kind::database || std::ranges::any_of(loss.restore, [&](const std::string& name) {
                     return (*last)->find_table(name) != nullptr || (*last)->find_object(name) != nullptr;
                   });

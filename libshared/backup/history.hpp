@@ -3,9 +3,11 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
+#include "backup/prerequisites.hpp"
 #include "backup/replay.hpp"
 
 namespace ddb::backup {
@@ -29,7 +31,14 @@ struct Loss {
     index,
     trigger,
     check,
-    default_value
+    default_value,
+    sequence,
+    function,
+    type,
+    schema,
+    extension,
+    collation,
+    grants
   };
 
   Kind kind = Kind::table;
@@ -42,6 +51,8 @@ struct Loss {
   std::string definition{};            // of what has no rows of its own: the statement that makes it again
   uint64_t number = 0;                 // of the database
   std::string renamed{};               // the last name of the database, if that is another one
+  Prerequisites prerequisites{};       // of `definition`
+  std::string obstacle{};              // the later change that keeps `definition` from bringing it back; empty: none
 };
 
 /// Follows the heads of backups, oldest first. Errors: bad_data and refused, as sql::SchemaStore::load().
@@ -56,6 +67,8 @@ class History {
   Result<void> follow(const sql::JournalRecord& record);
   Result<void> compare_ends(const Head& head, const std::set<uint64_t>& databases);
   Result<void> note_emptied(const proto::JournalEntry& entry);
+  /// As the main database has them now; never nullptr.
+  Result<std::shared_ptr<const sql::Access>> roles();
   bool takes_away(const env::MetaOp& op) const;
   /// Empty if there is no such database. Valid until the next change.
   Result<const sql::Schema*> schema(uint64_t database);

@@ -47,12 +47,21 @@ std::string_view event_of(Loss::Kind kind) {
     case Loss::Kind::trigger: return "drop trigger";
     case Loss::Kind::check: return "drop check";
     case Loss::Kind::default_value: return "drop default";
+    case Loss::Kind::sequence: return "drop sequence";
+    case Loss::Kind::function: return "drop function";
+    case Loss::Kind::type: return "drop type";
+    case Loss::Kind::schema: return "drop schema";
+    case Loss::Kind::extension: return "drop extension";
+    case Loss::Kind::collation: return "drop collation";
+    case Loss::Kind::grants: return "revoke";
   }
   return {};
 }
 
 std::string undo_command(const Loss& loss, const std::vector<std::string>& source) {
   const std::string database = loss.database.empty() ? "" : with_value("--database", "--database", loss.database);
+  if (!loss.obstacle.empty())
+    return fmt::format("echo {} >&2; false", shell_word(loss.obstacle + ", so adapt this: " + sql::on_one_line(loss.definition)));
   if (!loss.definition.empty())
     return fmt::format("ddb-route{} -c {}",
                        loss.renamed.empty() ? database : with_value("--database", "--database", loss.renamed),
@@ -62,12 +71,12 @@ std::string undo_command(const Loss& loss, const std::vector<std::string>& sourc
   command += fmt::format(" --to {}{}", loss.before.value, database);
   if (!loss.renamed.empty()) command += with_value("--into", "--into", loss.renamed);
   for (const std::string& name : loss.restore) command += with_value("-t", "--table", name);
-  if (!loss.merges) return command;
+  if (!loss.merges) return command + " --exact";
   // What has another definition now can only come back beside it.
   if (loss.kind == Loss::Kind::database) return command + with_value("--as", "--as", loss.database + "_then");
   if (loss.kind == Loss::Kind::column || loss.kind == Loss::Kind::replaced_table)
     return command + with_value("--as", "--as", loss.restore.front() + "_then");
-  return command + " --missing";
+  return command + " --missing --exact";
 }
 
 Result<void> add_timeline(Archive& archive, const std::vector<std::string>& source, HistoryRows& rows) {

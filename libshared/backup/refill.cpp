@@ -89,15 +89,40 @@ class SavedRows {
                 "no row was added: restore it beside the present one with --as, and choose its rows by hand");
   }
 
+  /// Returns the number of saved rows whose keys belong to rows with other values now.
+  Result<uint64_t> count_replaced(sql::Session& session) const {
+    const std::string table = "main." + sql::quote_name(present_.name);
+    std::vector<std::string> present{"0"}, saved{"0"};
+    for (const sql::Column& column : saved_.columns) {
+      const sql::Column& now = *present_.find_column(column.name);
+      if (now.generated != sql::Generated::no) continue;
+      present.push_back("t." + sql::quote_name(now.name));
+      saved.push_back(saved_value(now));
+    }
+    auto found = session.execute(fmt::format("SELECT 1 FROM {} LIMIT 1", table));
+    if (found && found->rows > 0)
+      found = session.execute(fmt::format("SELECT 1 FROM {} s WHERE EXISTS (SELECT 1 FROM {} t WHERE {} AND ({}) IS NOT ({}))",
+                                          name_, table, same_key_text(), fmt::join(present, ", "), fmt::join(saved, ", ")));
+    return found ? Result<uint64_t>{found->rows} : std::unexpected(found.error().error);
+  }
+
+  /// A number that was drawn again says nothing about the row that has it. Any other key stands for the same thing as before.
+  bool has_drawn_keys() const {
+    const auto is_drawn = [&](const sql::KeyColumn& key) {
+      return key.column == present_.rowid_alias || !sql::drawn_by(*present_.column(key.column)).empty();
+    };
+    return present_.primary_key.empty() || std::ranges::any_of(present_.primary_key, is_drawn);
+  }
+
+  const std::string& table() const { return present_.name; }
+
   /// OR ABORT, because the table's own ON CONFLICT REPLACE would delete a newer row.
   std::string insert_text() const {
-    std::vector<std::string> names, values, conditions;
+    std::vector<std::string> names, values;
     const std::string rowid = sql::rowid_name(present_);
-    const bool by_rowid = saved_.primary_key.empty();
-    if (by_rowid) {
+    if (saved_.primary_key.empty()) {
       names.push_back(rowid);
       values.emplace_back("s.id");
-      conditions.push_back(fmt::format("t.{} = s.id", rowid));
     } else if (saved_.has_rowid() && present_.has_rowid() && present_.rowid_alias == 0 && !rowid.empty()) {
       names.push_back(rowid);  // a row that has got another key since may have it
       values.push_back(fmt::format("iif(s.id IN (SELECT {} FROM main.{}), NULL, s.id)", rowid, sql::quote_name(present_.name)));
@@ -107,19 +132,30 @@ class SavedRows {
       names.push_back(sql::quote_name(saved_.columns[i].name));
       values.push_back(fmt::format("s.c{}", i));
     }
-    for (const sql::KeyColumn& key : present_.primary_key) {
-      const sql::Column& column = *present_.column(key.column);
-      const std::string saved = fmt::format("s.c{}", saved_.position(saved_.find_column(column.name)->id));
-      conditions.push_back(fmt::format("t.{} {} {}{}", sql::quote_name(column.name),
-                                       column.not_null || column.id == present_.rowid_alias ? "=" : "IS",
-                                       sql::typed_value(present_, column, saved), sql::collate_clause(key)));
-    }
     return fmt::format(
         "INSERT OR ABORT INTO main.{0} ({1}) SELECT {2} FROM {3} s WHERE NOT EXISTS (SELECT 1 FROM main.{0} t WHERE {4})",
-        sql::quote_name(present_.name), fmt::join(names, ", "), fmt::join(values, ", "), name_, fmt::join(conditions, " AND "));
+        sql::quote_name(present_.name), fmt::join(names, ", "), fmt::join(values, ", "), name_, same_key_text());
   }
 
  private:
+  /// What the saved row `s` has for a present column.
+  std::string saved_value(const sql::Column& column) const {
+    return sql::typed_value(present_, column, fmt::format("s.c{}", saved_.position(saved_.find_column(column.name)->id)));
+  }
+
+  /// The condition that the present row `t` has the key of `s`.
+  std::string same_key_text() const {
+    if (saved_.primary_key.empty()) return fmt::format("t.{} = s.id", sql::rowid_name(present_));
+    std::vector<std::string> conditions;
+    for (const sql::KeyColumn& key : present_.primary_key) {
+      const sql::Column& column = *present_.column(key.column);
+      conditions.push_back(fmt::format("t.{} {} {}{}", sql::quote_name(column.name),
+                                       column.not_null || column.id == present_.rowid_alias ? "=" : "IS", saved_value(column),
+                                       sql::collate_clause(key)));
+    }
+    return fmt::format("{}", fmt::join(conditions, " AND "));
+  }
+
   const sql::Table& saved_;
   const sql::Table& present_;
   const Bytes prefix_;
@@ -169,6 +205,7 @@ class Refill {
     if (done) done = run_all({"BEGIN", "PRAGMA defer_foreign_keys = ON"});
     for (auto rows = saved_.begin(); done && rows != saved_.end(); ++rows) done = rows->check_rowids(session_);
     if (done) done = job_.prepare(session_);
+    for (auto rows = saved_.begin(); done && job_.exact && rows != saved_.end(); ++rows) done = check_replaced(*rows);
     if (!done) return std::unexpected(done.error());
     uint64_t count = 0, bytes = 0;
     for (const SavedRows& rows : saved_) {
@@ -185,7 +222,20 @@ class Refill {
     return done ? Result<uint64_t>{count} : std::unexpected(done.error());
   }
 
+  const std::vector<std::string>& warnings() const { return warnings_; }
+
  private:
+  Result<void> check_replaced(const SavedRows& rows) {
+    const auto count = rows.count_replaced(session_);
+    if (!count || *count == 0) return count ? Result<void>{} : std::unexpected(count.error());
+    const std::string what = fmt::format("table {} has other values for {} of the saved keys", rows.table(), *count);
+    if (rows.has_drawn_keys())
+      return fail(Code::refused, "the restore would not be exact: " + what + ", which may have been drawn again",
+                  "no row was added: restore it beside the present one with --as, or leave --exact out to keep the newer rows");
+    warnings_.push_back("warning: " + what + ": these newer rows stay, and --as restores the saved ones beside them");
+    return {};
+  }
+
   Result<void> run_all(const std::vector<std::string>& statements) {
     for (const std::string& statement : statements)
       if (const auto done = run(statement); !done) return std::unexpected(done.error());
@@ -217,6 +267,7 @@ class Refill {
   sql::Session& session_;
   const RefillJob& job_;
   std::list<SavedRows> saved_;
+  std::vector<std::string> warnings_;
 };
 
 }  // namespace
@@ -251,6 +302,8 @@ Result<uint64_t> refill(Connection& connection, Archive& archive, Timestamp at, 
     Refill refill{session, job};
     auto read = refill.read(archive, at, [&] { connection.sleep({}); });
     if (read) count = refill.insert();
+    if (read && count)
+      for (const std::string& warning : refill.warnings()) connection.note(warning);
     return read;
   };
   const auto done = connection.with_session(job.database, work, is_strict);

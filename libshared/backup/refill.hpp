@@ -28,6 +28,8 @@ struct RefillJob {
   std::function<Result<void>(sql::Session&)> prepare;
   /// Is told about how many bytes the commit is going to add.
   std::function<void(uint64_t bytes)> before_commit;
+  /// J43. A newer row with the key of a saved one is refused if that key is a drawn number, and otherwise reported.
+  bool exact = false;
 };
 
 /// Inserts, in one transaction, each row of the moment `at` whose key its table does not have; returns their number. No other row changes,

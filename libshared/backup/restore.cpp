@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "backup/cluster_lock.hpp"
+#include "backup/exactness.hpp"
 #include "backup/gathered_txn.hpp"
 #include "backup/loader.hpp"
 #include "backup/objects.hpp"
@@ -528,6 +529,18 @@ Result<std::vector<std::string>> map_partition_rights(Selected& selected, const 
   return map.warnings();
 }
 
+/// J43. Rows alone need nothing from the backup, so then `fitted` loses the objects that only their tables had needed.
+Result<void> make_exact(Connection& connection, const Selected& selected, FittedObjects& fitted, const sql::Schema& present,
+                        uint64_t number) {
+  const auto is_named = [&](const auto& entry) { return !selected.needed.contains(entry.first); };
+  if (fitted.partitions.empty() && std::ranges::none_of(fitted.fresh.tables, is_named) &&
+      std::ranges::none_of(fitted.fresh.objects(), is_named))
+    fitted.fresh = {};
+  const auto roles = read_roles(connection.meta());
+  if (!roles) return std::unexpected(roles.error());
+  return Exactness{selected, *roles, selected.cluster == connection.cluster()}.check_objects(fitted, present, number);
+}
+
 /// First the objects that the database lacks, because the rows that go into its own tables may refer to them.
 Result<Restored> restore_tables(Connection& connection, Archive& archive, const Wanted& wanted, const RestoreOptions& options,
                                 Selected selected) {
@@ -540,6 +553,8 @@ Result<Restored> restore_tables(Connection& connection, Archive& archive, const 
   auto fitted =
       present ? fit_objects({saved.schema, selected.needed}, present->schema, wanted.missing) : std::unexpected(present.error());
   if (!fitted) return std::unexpected(fitted.error());
+  if (auto exact = wanted.exact ? make_exact(connection, selected, *fitted, present->schema, *number) : Result<void>{}; !exact)
+    return std::unexpected(exact.error());
   Restored restored{.at = selected.at, .databases = 1};
   for (const auto& [id, table] : saved.schema.tables) restored.tables += selected.needed.contains(id) ? 0 : 1;
   for (const auto& [root, partitions] : fitted->wanted_rows) restored.tables += partitions.size();
@@ -563,17 +578,23 @@ Result<Restored> restore_tables(Connection& connection, Archive& archive, const 
           publishes ? Restorer{connection, selected, Scope::tables, options}.run(keys_in(archive, selected)) : Result<void>{};
       !done)
     return std::unexpected(done.error());
-  if (refilled.empty()) return restored;
+  const auto with_parents_checked = [&]() -> Result<Restored> {
+    const auto check = [&](sql::Session& session) { return check_parents(session, saved.schema); };
+    const auto checked = wanted.exact && publishes ? connection.with_session(*number, check) : Result<void>{};
+    return checked ? Result<Restored>{restored} : std::unexpected(checked.error());
+  };
+  if (refilled.empty()) return with_parents_checked();
   SizeWatch size{connection, *number, saved.name, size_limit_in(present->schema)};
-  auto added = refill(connection, archive, selected.at,
-                      {*number, std::move(refilled), std::move(fitted->wanted_rows),
-                       std::bind_front(&PartitionReturn::define, &partitions), std::bind_front(&SizeWatch::add, &size)});
+  auto added =
+      refill(connection, archive, selected.at,
+             {*number, std::move(refilled), std::move(fitted->wanted_rows),
+              std::bind_front(&PartitionReturn::define, &partitions), std::bind_front(&SizeWatch::add, &size), wanted.exact});
   if (!added && publishes)
     connection.note("the tables that did not exist are restored; the same command can be run again with only the others");
   if (!added) return std::unexpected(added.error());
   for (const std::string& warning : *warnings) connection.note(warning);
   restored.added_rows = *added;
-  return restored;
+  return with_parents_checked();
 }
 
 void note_expiry_rules(const Connection& connection, const Selected& selected) {
@@ -594,6 +615,12 @@ Result<Restored> restore(Connection& connection, Archive& archive, const Wanted&
   if (!selected) return std::unexpected(selected.error());
   if (wanted.scope() == Scope::tables) note_expiry_rules(connection, *selected);
   if (wanted.scope() == Scope::tables) return restore_tables(connection, archive, wanted, options, *std::move(selected));
+  if (wanted.exact && wanted.scope() == Scope::database) {
+    const auto roles = read_roles(connection.meta());
+    if (!roles) return std::unexpected(roles.error());
+    const Exactness exactness{*selected, *roles, selected->cluster == connection.cluster()};
+    if (auto same = exactness.check_roles(selected->databases.front().schema); !same) return std::unexpected(same.error());
+  }
   if (auto done = Restorer{connection, *selected, wanted.scope(), options}.run(keys_in(archive, *selected)); !done)
     return std::unexpected(done.error());
   Restored restored{selected->at, selected->databases.size()};

@@ -24,6 +24,7 @@ struct Wanted {
   RenamePolicy rename_policy{};       // for `as`; empty: policies keep their texts
   PlanPartition plan_partition{};     // needed with `tables`
   std::string into{};                 // the database that gets the tables; empty: the one that has the name `database` now
+  bool exact = false;                 // refuse if the result would differ from the saved state (J43)
 
   Scope scope() const { return !tables.empty() ? Scope::tables : database.empty() ? Scope::everything : Scope::database; }
 };

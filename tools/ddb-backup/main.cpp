@@ -264,6 +264,8 @@ Result<void> restore(cli::Context& context, const Arguments& arguments) {
     return fail(Code::usage, "--as is the new name of one table or database", "name it with --table or --database");
   if (wanted.missing && (wanted.tables.empty() || !wanted.as.empty()))
     return fail(Code::usage, "--missing adds rows to tables under their own names", "name them with --table, and leave --as out");
+  if (wanted.exact && !wanted.tables.empty() && !wanted.as.empty())
+    return fail(Code::usage, "--exact brings a table back in its own place, and --as makes a copy", "leave one of them out");
   auto archive = open_archive(arguments);
   if (!archive) return std::unexpected(archive.error());
   return arguments.cluster.run(context, true, [&](backup::Connection& connection) -> Result<void> {
@@ -388,6 +390,7 @@ int main(int argc, char** argv) {
       .option("-t,--table", arguments.wanted.tables, "only this table or view, with all that belongs to it; can be repeated")
       .option("--as", arguments.wanted.as, "give the table, or else the database, this name")
       .flag("--missing", arguments.wanted.missing, "add the rows that a table lacks, if it exists")
+      .flag("--exact", arguments.wanted.exact, "refuse if later changes keep the saved state from returning")
       .option("--rate", arguments.load_rate, "load at most so many megabytes a second; 0: no limit")
       .option("--database", arguments.wanted.database, "only this database, or the one of these tables")
       .option("--into", arguments.wanted.into, "put the tables into this database, such as theirs after a rename")

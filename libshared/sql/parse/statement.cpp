@@ -189,7 +189,10 @@ std::string on_one_line(std::string_view statement) {
   for (const Token& token : tokenize(statement)) {
     std::string gap{statement.substr(end, token.offset - end)};
     if (gap.contains("--") && !gap.contains("/*")) gap = " ";
-    if (!gap.contains("--")) std::ranges::replace_if(gap, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
+    for (size_t at = gap.contains("--") ? gap.size() : 0; at < gap.size(); ++at) {
+      if (gap.compare(at, 2, "/*") == 0) at = std::min(gap.find("*/", at + 2), gap.size());  // it may store a user's text
+      else if (gap[at] == '\n' || gap[at] == '\r' || gap[at] == '\t') gap[at] = ' ';
+    }
     line.append(gap).append(statement.substr(token.offset, token.size));
     end = token.end();
   }

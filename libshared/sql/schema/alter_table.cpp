@@ -117,8 +117,9 @@ Result<std::string> altered_text(const AlterTable& wanted, const Table& table, c
   }
   if (!there.empty()) return fail(SqlState::duplicate_object, "such a constraint already exists: " + wanted.name);
   const size_t close = element_list(s).last;
-  edits.insert(s.tokens[close].offset, ", CONSTRAINT " + quote_name(wanted.name) +
-                                           (wanted.change == Change::add_check ? " CHECK " : " FOREIGN KEY ") + wanted.text);
+  std::string added = (wanted.change == Change::add_check ? "CHECK " : "FOREIGN KEY ") + wanted.text;
+  if (!wanted.comment.empty()) added = with_comment_behind(parse_statement(added), 0, wanted.comment);
+  edits.insert(s.tokens[close].offset, ", CONSTRAINT " + quote_name(wanted.name) + " " + added);
   return edits.apply();
 }
 

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/schema_text/comments.hpp"
 #include "sql/schema_text/create_text.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -42,6 +43,7 @@ std::optional<AlterTable> parse_constraint(const ParsedStatement& s, size_t at, 
   const bool check = s.is(at, "CHECK");
   if (!check && !(s.is(at, "FOREIGN") && s.is(at + 1, "KEY"))) return std::nullopt;
   wanted.change = check ? Change::add_check : Change::add_foreign_key;
+  wanted.comment = comment_behind(s, at);
   at += check ? 1 : 2;
   if (!s.symbol(at, "(") || (check && behind_conflict(s, skip_parentheses(s, at, last)) != last)) return std::nullopt;
   wanted.text = s.cut({at, check ? skip_parentheses(s, at, last) : last});  // SQLite ignores the ON CONFLICT of a CHECK

@@ -33,7 +33,8 @@ struct AlterTable {
   std::string name;  // of the column or constraint; one that is added without gets PostgreSQL's name for it
   Change change = Change::type;
   std::string text;
-  std::string value = {};  // what the column's values become, an expression; empty: they stay
+  std::string value = {};    // what the column's values become, an expression; empty: they stay
+  std::string comment = {};  // of an added CHECK or foreign key
 
   bool is_index() const { return change == Change::add_unique || change == Change::add_exclusion; }
 };

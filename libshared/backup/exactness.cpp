@@ -1,0 +1,171 @@
+#include "backup/exactness.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "backup/prerequisites.hpp"
+#include "backup/rights.hpp"
+#include "sql/access/listing.hpp"
+#include "sql/access/scopes.hpp"
+#include "sql/catalog/schema_store.hpp"
+#include "sql/numbering/sequence.hpp"
+#include "sql/parse/lexer.hpp"
+#include "sql/schema_text/partition_tree.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
+#include "sql/session.hpp"
+
+namespace ddb::backup {
+
+namespace {
+
+std::unexpected<Error> inexact(const std::string& why, const std::string& remedy) {
+  return fail(Code::refused, "the restore would not be exact: " + why, remedy + ", or leave --exact out");
+}
+
+Result<sql::Access> saved_roles_of(const Selected& selected) {
+  MetadataView definitions{selected.definitions};
+  const auto access = sql::load_access(definitions);
+  if (!access) return std::unexpected(access.error());
+  return *access ? **access : sql::Access{};
+}
+
+/// The statements that make an object, with its constraints, indexes, sequences, triggers, policies and rights, in no particular order.
+std::multiset<std::string> statements_of(const sql::Schema& schema, const sql::Access& roles, uint64_t id) {
+  const std::vector<std::string> rights = sql::restoring_statements(schema, roles, id);
+  std::multiset<std::string> all{rights.begin(), rights.end()};
+  const std::string name{sql::stored_name_of_object(schema, id)};
+  for (const sql::Trigger* const trigger : sql::triggers_on(schema, name)) all.insert(trigger->sql);
+  if (const auto partition = sql::Partition::find(schema, name)) {
+    const sql::TableDescriptor& root = descriptor_of(*schema.find_table(partition->root));
+    for (const auto& check : root.checks)
+      if (check.partition && check.partition->condition == partition->condition) all.insert(check.sql);
+    for (const auto& key : root.foreign_keys)
+      if (key.condition == partition->condition) all.insert(key.sql);
+  }
+  if (!schema.tables.contains(id)) return all.insert(schema.objects().at(id).sql), all;
+  const sql::Table& table = schema.tables.at(id);
+  all.insert(table.sql);
+  for (const sql::Index& index : table.indexes) all.insert(index.sql);
+  for (const std::string& owned : sql::sequences_of(schema, table))
+    if (const sql::Table* const sequence = schema.find_table(owned); sequence != nullptr && sequence->id != id)
+      all.merge(statements_of(schema, roles, sequence->id));
+  return all;
+}
+
+/// Zero: the schema has nothing of this name.
+uint64_t id_of_name(const sql::Schema& schema, const std::string& name) {
+  const sql::Table* const table = schema.find_table(name);
+  const sql::SchemaObject* const object = schema.find_object(name);
+  return table != nullptr ? table->id : object != nullptr ? object->id : 0;
+}
+
+std::vector<uint64_t> ids_in(const sql::Schema& schema) {
+  std::vector<uint64_t> ids;
+  for (const auto& [id, table] : schema.tables) ids.push_back(id);
+  for (const auto& [id, object] : schema.objects()) ids.push_back(id);
+  return ids;
+}
+
+/// Collects the parents in the rows of PRAGMA foreign_key_check.
+class MissedParents final : public sql::RowSink {
+ public:
+  Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
+  Result<void> row(std::span<const sql::ValueView> values) override {
+    names.insert(sql::to_lower(std::get<std::string_view>(values[2])));
+    return {};
+  }
+
+  std::set<std::string> names;
+};
+
+}  // namespace
+
+Result<void> Exactness::check_roles(const sql::Schema& restored) const {
+  const auto saved = saved_roles_of(selected_);
+  if (!saved) return std::unexpected(saved.error());
+  Prerequisites needed;
+  if (restored.access) needed.add_roles_of(*saved, *restored.access);
+  for (const auto& [id, trigger] : restored.triggers) needed.add_roles_of(*saved, trigger);
+  const auto change = needed.first_change(roles_, is_same_cluster_);
+  return change ? inexact(*change, "provide the role under its former name") : Result<void>{};
+}
+
+/// A named object that has kept its id is the saved one with its later changes. Any other would stay in the place of the saved one.
+Result<void> Exactness::check_namesakes(const sql::Schema& present, bool has_same_ids) const {
+  const auto saved_roles = saved_roles_of(selected_);
+  if (!saved_roles) return std::unexpected(saved_roles.error());
+  const sql::Schema& saved = selected_.whole;
+  for (const uint64_t id : ids_in(selected_.databases.front().schema)) {
+    if (selected_.needed.contains(id)) continue;
+    const uint64_t namesake = id_of_name(present, std::string{sql::stored_name_of_object(saved, id)});
+    if (namesake == 0 || (has_same_ids && namesake == id)) continue;
+    if (statements_of(saved, *saved_roles, id) != statements_of(present, roles_, namesake))
+      return inexact(sql::describe_object(present, namesake) + " exists, with another definition or other rights",
+                     "rename or drop it first");
+  }
+  return {};
+}
+
+Result<void> Exactness::check_prerequisites(const sql::Schema& returning, const sql::Schema& present, bool has_same_ids) const {
+  const sql::Schema &saved = selected_.whole, &chosen = selected_.databases.front().schema;
+  Prerequisites needed;
+  for (const auto& [id, object] : chosen.objects()) needed.add(saved, object.name, {});
+  std::string expressions, queries;
+  for (const auto& [id, table] : returning.tables) {
+    needed.add(saved, table.name, {});
+    for (const auto& key : descriptor_of(table).foreign_keys) needed.add(saved, key.parent, key.sql);
+    if (table.text) needed.add(saved, table.text->content_table, table.sql);
+    expressions += table.sql + "\n";
+    for (const sql::Index& index : table.indexes) expressions += index.sql + "\n";
+  }
+  for (const auto& [id, view] : returning.views) queries += view.sql + "\n";
+  needed.add_called_by(saved, expressions + queries);
+  for (const auto& [id, trigger] : returning.triggers) queries += trigger.sql + "\n";
+  needed.add_named_by(saved, queries);
+  const auto returns = [&](const std::string& name) { return id_of_name(chosen, name) != 0; };
+  const auto change = needed.first_change(present, has_same_ids, returns);
+  return change ? inexact(*change, "undo that change first") : Result<void>{};
+}
+
+Result<void> Exactness::check_objects(const FittedObjects& fitted, const sql::Schema& present, uint64_t number) const {
+  const bool has_same_ids = is_same_cluster_ && number == selected_.databases.front().number;
+  if (auto same = check_namesakes(present, has_same_ids); !same) return same;
+  sql::Schema returning = fitted.fresh;
+  for (const std::string& name : fitted.partitions) {
+    returning.put(*selected_.whole.find_object(name));
+    for (const sql::Trigger* const trigger : sql::triggers_on(selected_.whole, name))
+      returning.triggers.emplace(trigger->id, *trigger);
+  }
+  if (ids_in(returning).empty()) return {};
+  if (auto same = check_prerequisites(returning, present, has_same_ids); !same) return same;
+  const auto returns = [&](uint64_t id) { return returning.tables.contains(id) || returning.objects().contains(id); };
+  if (returning.access) returning.access = std::make_shared<const sql::Access>(rights_on(*returning.access, returns));
+  return check_roles(returning);
+}
+
+Result<void> check_parents(sql::Session& session, const sql::Schema& restored) {
+  for (const auto& [id, table] : restored.tables) {
+    std::set<std::string> parents;
+    for (const auto& key : descriptor_of(table).foreign_keys)
+      if (restored.find_table(key.parent) == nullptr) parents.insert(sql::to_lower(key.parent));
+    for (const auto& key : descriptor_of(table).foreign_keys)
+      if (!key.valid) parents.erase(sql::to_lower(key.parent));
+    if (parents.empty()) continue;
+    MissedParents missed;
+    const auto done = session.execute(fmt::format("PRAGMA foreign_key_check({})", sql::quote_name(table.name)), {}, missed);
+    if (!done) return std::unexpected(done.error().error);
+    for (const std::string& parent : parents)
+      if (missed.names.contains(parent))
+        return fail(Code::refused,
+                    fmt::format("table {} is restored, but it refers to rows that table {} lacks", table.name, parent),
+                    "PRAGMA foreign_key_check lists them: restore that table with --missing, or delete these rows");
+  }
+  return {};
+}
+
+}  // namespace ddb::backup

@@ -1,0 +1,36 @@
+// Refuses a restore whose result would differ from the saved state: ddb-backup restore --exact (J43).
+#pragma once
+
+#include <cstdint>
+
+#include "backup/connection.hpp"
+#include "backup/objects.hpp"
+#include "backup/selection.hpp"
+
+namespace ddb::backup {
+
+/// Compares what is selected with the cluster as it is now. It refers to its arguments. All its own errors are `refused`.
+class Exactness {
+ public:
+  /// `roles`: those of the cluster. `is_same_cluster`: it is the one that was saved, so equal ids mean the same thing.
+  Exactness(const Selected& selected, const sql::Access& roles, bool is_same_cluster)
+      : selected_{selected}, roles_{roles}, is_same_cluster_{is_same_cluster} {}
+
+  /// Each owner, grantee and role of a policy in `restored` must still have its name.
+  Result<void> check_roles(const sql::Schema& restored) const;
+  /// The same for single tables, and what they refer to must be as it was. `present` is the schema of database `number`.
+  Result<void> check_objects(const FittedObjects& fitted, const sql::Schema& present, uint64_t number) const;
+
+ private:
+  Result<void> check_namesakes(const sql::Schema& present, bool has_same_ids) const;
+  Result<void> check_prerequisites(const sql::Schema& returning, const sql::Schema& present, bool has_same_ids) const;
+
+  const Selected& selected_;
+  const sql::Access& roles_;
+  const bool is_same_cluster_;
+};
+
+/// Call it after the tables of `restored` are there. Their parents may have lost rows meanwhile, which no foreign key could prevent.
+Result<void> check_parents(sql::Session& session, const sql::Schema& restored);
+
+}  // namespace ddb::backup

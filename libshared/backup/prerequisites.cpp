@@ -1,0 +1,114 @@
+#include "backup/prerequisites.hpp"
+
+#include <fmt/format.h>
+
+#include <variant>
+#include <vector>
+
+#include "sql/access/scopes.hpp"
+#include "sql/parse/lexer.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/row_security.hpp"
+
+namespace ddb::backup {
+
+namespace {
+
+/// By its stored name, or as PostgreSQL's clients write it.
+bool is_among(const std::set<sql::PossibleName>& names, const auto& object) {
+  const sql::ObjectIdentity& identity = object.identity;
+  return names.contains({"", sql::to_lower(object.name)}) ||
+         names.contains({identity.schema == "public" ? "" : sql::to_lower(identity.schema), sql::to_lower(identity.name)});
+}
+
+/// The definition of a type or a function without its comment; empty: it is another object.
+std::string meaning_of(const sql::SchemaObject& object) {
+  const auto encoded = [](const auto& descriptor) -> std::string {
+    if constexpr (requires { descriptor.encode(std::string_view{}); }) return descriptor.encode(std::string_view{"it"});
+    else return {};
+  };
+  const bool has_one = sql::is_type_kind(object.kind()) || object.kind() == sql::ObjectKind::routine;
+  return has_one ? std::visit(encoded, descriptor_of(object).object) : "";
+}
+
+}  // namespace
+
+Prerequisites::Object& Prerequisites::add(const sql::Schema& saved, uint64_t id, const std::set<sql::PossibleName>& names) {
+  const Object blank{std::string{sql::stored_name_of_object(saved, id)}, sql::describe_object(saved, id)};
+  Object& object = objects_.try_emplace(id, blank).first->second;
+  if (saved.types.contains(id)) object.meaning = meaning_of(saved.types.at(id));
+  if (!saved.tables.contains(id)) return object;
+  for (const sql::Column& column : saved.tables.at(id).columns)
+    if (names.contains({"", sql::to_lower(column.name)})) object.columns[column.id] = column.name;
+  return object;
+}
+
+void Prerequisites::add(const sql::Schema& saved, const std::string& name, std::string_view text) {
+  if (const sql::Table* const table = saved.find_table(name)) add(saved, table->id, sql::possible_names(text));
+  else if (const sql::SchemaObject* const object = saved.find_object(name)) add(saved, object->id, {});
+}
+
+void Prerequisites::add_called_by(const sql::Schema& saved, std::string_view text) {
+  const std::set<sql::PossibleName> names = sql::possible_names(text);
+  for (const sql::ObjectMap* const objects : {&saved.types, &saved.routines})
+    for (const auto& [id, object] : *objects)
+      if (is_among(names, object)) add(saved, id, names).meaning = meaning_of(object);
+}
+
+void Prerequisites::add_named_by(const sql::Schema& saved, std::string_view text) {
+  const std::set<sql::PossibleName> names = sql::possible_names(text);
+  for (const auto& [id, table] : saved.tables)
+    if (is_among(names, table)) add(saved, id, names);
+  for (const sql::ObjectMap* const objects : {&saved.views, &saved.types, &saved.routines})
+    for (const auto& [id, object] : *objects)
+      if (is_among(names, object)) add(saved, id, names);
+}
+
+void Prerequisites::add_role(const sql::Access& saved, uint64_t id) {
+  if (const sql::Role* const role = saved.find(id)) roles_[id] = role->name;
+}
+
+void Prerequisites::add_roles_of(const sql::Access& saved, const sql::Trigger& trigger) {
+  const auto policy = sql::Policy::of(trigger);
+  for (const std::string& name : policy ? policy->roles : std::vector<std::string>{})
+    if (const sql::Role* const role = saved.find(name)) roles_[role->id] = name;
+}
+
+void Prerequisites::add_roles_of(const sql::Access& saved, const sql::Access& rights) {
+  for (const sql::Owner& owner : rights.owners) add_role(saved, owner.role);
+  for (const sql::Grant& grant : rights.grants) add_role(saved, grant.role);
+  for (const sql::Revocation& revocation : rights.revocations) add_role(saved, revocation.role);
+  for (const sql::DefaultGrant& grant : rights.defaults) add_role(saved, grant.maker), add_role(saved, grant.role);
+}
+
+std::optional<std::string> Prerequisites::first_change(const sql::Access& present, bool has_same_ids) const {
+  for (const auto& [id, name] : roles_) {
+    const sql::Role* const same = has_same_ids ? present.find(id) : nullptr;
+    if (same != nullptr && same->name != name) return fmt::format("role {} is called {} now", name, same->name);
+    if (present.find(name) == nullptr) return "the cluster has no role " + name;
+  }
+  return std::nullopt;
+}
+
+std::optional<std::string> Prerequisites::first_change(const sql::Schema& present, bool has_same_ids,
+                                                       const Returns& returns) const {
+  for (const auto& [id, object] : objects_) {
+    const std::string_view name_now = has_same_ids ? sql::stored_name_of_object(present, id) : "";
+    if (!name_now.empty() && name_now != object.name) return fmt::format("{} is called {} now", object.described, name_now);
+    const sql::Table* const table = present.find_table(object.name);
+    const sql::SchemaObject* const other = present.find_object(object.name);
+    if (table == nullptr && other == nullptr && !returns(object.name))
+      return object.described + " has been renamed or dropped since";
+    if (other != nullptr && !object.meaning.empty() && meaning_of(*other) != object.meaning)
+      return object.described + " has changed since";
+    if (table == nullptr) continue;
+    for (const auto& [column, name] : object.columns) {
+      const sql::Column* const now = table->find_column(name);
+      if (now == nullptr || (!name_now.empty() && table->column(column) != nullptr && now->id != column))
+        return fmt::format("column {} of {} has been renamed or dropped since", name, object.described);
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace ddb::backup

@@ -1,0 +1,54 @@
+// The tables, roles and other objects that saved definitions refer to, so that an undo can tell when they have changed since (J43).
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "sql/parse/possible_names.hpp"
+#include "sql/parse/schema.hpp"
+
+namespace ddb::backup {
+
+/// It does not refer to the schemas that it is given.
+class Prerequisites {
+ public:
+  /// Adds the table, view or type of this stored name, if `saved` has one, with those of its columns that `text` may name.
+  void add(const sql::Schema& saved, const std::string& name, std::string_view text);
+  /// Adds the types and functions that `text` may name. It may have inlined these functions, so their bodies count too.
+  void add_called_by(const sql::Schema& saved, std::string_view text);
+  /// Adds all that `text` may name. That can be too much, but never too little.
+  void add_named_by(const sql::Schema& saved, std::string_view text);
+  /// Adds a role of `saved`, if it has one with this id.
+  void add_role(const sql::Access& saved, uint64_t id);
+  /// Adds the roles that a trigger is for, if it stores a policy.
+  void add_roles_of(const sql::Access& saved, const sql::Trigger& trigger);
+  /// Adds all roles that `rights` are for.
+  void add_roles_of(const sql::Access& saved, const sql::Access& rights);
+
+  /// Says whether the object of this stored name is about to be restored.
+  using Returns = std::function<bool(const std::string& name)>;
+  /// Returns the first change in words; nullopt: all is as it was. `has_same_ids`: `present` is a later version of the saved schema.
+  std::optional<std::string> first_change(const sql::Schema& present, bool has_same_ids, const Returns& returns) const;
+  /// The same for the roles.
+  std::optional<std::string> first_change(const sql::Access& present, bool has_same_ids) const;
+
+ private:
+  struct Object {
+    std::string name;
+    std::string described;                      // such as "table item"
+    std::map<uint32_t, std::string> columns{};  // by their ids
+    std::string meaning{};                      // of a type or a function: what its users have copied; empty: nothing
+  };
+
+  Object& add(const sql::Schema& saved, uint64_t id, const std::set<sql::PossibleName>& names);
+
+  std::map<uint64_t, Object> objects_;
+  std::map<uint64_t, std::string> roles_;
+};
+
+}  // namespace ddb::backup

@@ -1,0 +1,148 @@
+#!/bin/sh
+# J43: after later changes, a command of ddb-backup history still gives the earlier state, or fails and says why.
+test_seconds=900
+. t/lib/tap.sh
+. "$top/t/lib/cluster.sh"
+
+command -v pg_dump >/dev/null || test_skip_all 'pg_dump is missing'
+
+pg() {
+	psql -XAtq -v ON_ERROR_STOP=1 "${DDB_PG%/*}/$database" -c "$@"
+}
+state() {
+	pg_dump --inserts "${DDB_PG%/*}/$database" >dumped && grep -Ev 'restrict |setval' dumped | sort
+}
+
+# given STATEMENTS: in a new database, whose state is expected from then on.
+given() {
+	cases=$((cases + 1)) && database=case$cases && psql -Xq "$DDB_PG" -c "CREATE DATABASE $database" && pg "$1" && state >expected
+}
+cases=0
+
+# undo [EVENT]: runs the commands for the present database from the top, or the oldest one for this event.
+undo() {
+	ddb-backup incr --rate 0 saved && ddb-backup history saved --json >history.json &&
+		jq -rs --arg database "$database" --arg event "${1-}" 'map(select(.database == $database)) |
+			if $event == "" then . else map(select(.event == $event)) | .[-1:] end | .[].undo' history.json >undo.sh &&
+		cat undo.sh && test -s undo.sh && sh -e undo.sh
+}
+is_undone() {
+	undo "$@" && state >actual && test_cmp expected actual
+}
+# is_refused EVENT PATTERN
+is_refused() {
+	state >before && ! undo "$1" 2>err && cat err && grep -q "$2" err && state | test_cmp before -
+}
+
+test_set_up 'a cluster with a backup' '
+	cluster_up -n 1 -m 1 && psql -Xq "$DDB_PG" -c "CREATE ROLE clerk; CREATE ROLE maker" && ddb-backup incr --rate 0 saved
+'
+
+test_expect_success 'a namesake does not pass for the table, unless it is defined alike' '
+	given "CREATE TABLE t (k int PRIMARY KEY); INSERT INTO t VALUES (1); GRANT SELECT ON t TO clerk; ALTER TABLE t ENABLE ROW LEVEL SECURITY" &&
+	pg "DROP TABLE t" -c "CREATE TABLE t (k int PRIMARY KEY)" && is_refused "drop table" "table t exists, with another definition" &&
+	pg "GRANT SELECT ON t TO clerk" && is_refused "drop table" "table t exists" &&
+	pg "ALTER TABLE t ENABLE ROW LEVEL SECURITY" && is_undone "drop table" && is_undone "drop table"
+'
+
+test_expect_success 'nor with another sequence, nor a partition without its own constraints' '
+	given "CREATE TABLE t (k int, n serial); GRANT USAGE ON t_n_seq TO clerk" && pg "DROP TABLE t" -c "CREATE TABLE t (k int, n serial)" &&
+	is_refused "drop table" "table t exists" &&
+	given "CREATE TABLE p (k int PRIMARY KEY) PARTITION BY RANGE (k); CREATE TABLE q PARTITION OF p (CHECK (k > 1)) FOR VALUES FROM (0) TO (9)" &&
+	pg "DROP TABLE q" -c "CREATE TABLE q PARTITION OF p FOR VALUES FROM (0) TO (9)" && is_refused "drop table" "q exists"
+'
+
+test_expect_success 'nor for a view or a function' '
+	given "CREATE VIEW v AS SELECT 1 AS n; CREATE FUNCTION f() RETURNS int RETURN 1" && pg "DROP VIEW v" -c "DROP FUNCTION f" &&
+	pg "CREATE VIEW v AS SELECT 2 AS n; CREATE FUNCTION f() RETURNS int RETURN 2" &&
+	is_refused "drop view" "view v exists" && is_refused "drop function" "function f() exists"
+'
+
+test_expect_success 'numbers that were drawn again are refused; under another key the newer row stays, with a warning' '
+	given "CREATE TABLE drawn (id serial PRIMARY KEY, v int); INSERT INTO drawn (v) VALUES (1), (2)" &&
+	pg "TRUNCATE drawn RESTART IDENTITY" -c "INSERT INTO drawn (v) VALUES (7)" && is_refused truncate "other values for 1 of the saved keys" &&
+	pg "DELETE FROM drawn WHERE v = 7" && is_undone truncate && is_undone truncate &&
+	given "CREATE TABLE named (k text PRIMARY KEY, v int); INSERT INTO named VALUES (1, 1), (2, 2)" &&
+	pg "TRUNCATE named" -c "INSERT INTO named VALUES (1, 7)" && undo 2>err && grep "warning: table named has other values for 1" err &&
+	test "$(pg "SELECT v FROM named ORDER BY k" | xargs)" = "7 2"
+'
+
+cat >keys.sql <<'EOF'
+CREATE TABLE parent (k int PRIMARY KEY); INSERT INTO parent VALUES (1);
+CREATE TABLE child (a int CONSTRAINT beside REFERENCES parent (k), b int, CONSTRAINT positive CHECK (a > 0));
+INSERT INTO child VALUES (1, 5);
+ALTER TABLE child ADD CONSTRAINT late FOREIGN KEY (b) REFERENCES parent NOT VALID;
+COMMENT ON CONSTRAINT beside ON child IS 'it''s */ one'; COMMENT ON CONSTRAINT late ON child IS E'two\n\tlines';
+COMMENT ON CONSTRAINT positive ON child IS 'three';
+EOF
+
+test_expect_success 'constraints return with NOT VALID and their comments' '
+	given "$(cat keys.sql)" && pg "DROP TABLE parent CASCADE" -c "ALTER TABLE child DROP CONSTRAINT positive" && is_undone
+'
+
+test_expect_success 'a constraint says which rename is in its way' '
+	given "$(cat keys.sql)" && pg "ALTER TABLE child DROP CONSTRAINT beside" -c "ALTER TABLE parent RENAME TO elder" &&
+	is_refused "drop foreign key" "table parent is called elder now" && pg "ALTER TABLE elder RENAME TO parent" -c "ALTER TABLE parent RENAME k TO n" &&
+	is_refused "drop foreign key" "column k of table parent" && pg "ALTER TABLE parent RENAME n TO k" && is_undone
+'
+
+cat >uses.sql <<'EOF'
+CREATE TYPE mood AS ENUM ('sad', 'glad');
+CREATE TABLE parent (k int PRIMARY KEY, open bool); INSERT INTO parent VALUES (1, true);
+CREATE FUNCTION passed() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
+CREATE TABLE t (k int REFERENCES parent, m mood); INSERT INTO t VALUES (1, 'sad'); GRANT SELECT ON t TO maker;
+CREATE TRIGGER passes BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION passed();
+CREATE POLICY opened ON t TO clerk USING (k IN (SELECT k FROM parent WHERE open));
+EOF
+
+# is_obstacle 'ALTER ...' FORMER NEW PATTERN
+is_obstacle() {
+	pg "$1 $2 TO $3" && is_refused "drop table" "$4"
+}
+
+test_expect_success 'a table says which rename is in its way, and returns after that is undone' '
+	given "$(cat uses.sql)" && pg "DROP TABLE t" && quote=$(printf "\047") &&
+	is_obstacle "ALTER TYPE mood RENAME VALUE" "${quote}sad$quote" "${quote}low$quote" "type mood has changed" &&
+	pg "ALTER TYPE mood RENAME VALUE ${quote}low$quote TO ${quote}sad$quote" &&
+	is_obstacle "ALTER TYPE" "mood RENAME" temper "type mood is called temper" && pg "ALTER TYPE temper RENAME TO mood" &&
+	is_obstacle "ALTER TABLE" "parent RENAME" elder "table parent is called elder" && pg "ALTER TABLE elder RENAME TO parent" &&
+	is_obstacle "ALTER TABLE parent RENAME" open shut "column open of table parent" && pg "ALTER TABLE parent RENAME shut TO open" &&
+	is_obstacle "ALTER FUNCTION" "passed RENAME" let "function passed() is called let" && pg "ALTER FUNCTION let RENAME TO passed" &&
+	is_obstacle "ALTER ROLE" "clerk RENAME" scribe "role clerk is called scribe" && pg "ALTER ROLE scribe RENAME TO clerk" &&
+	is_obstacle "ALTER ROLE" "maker RENAME" smith "role maker is called smith" && pg "ALTER ROLE smith RENAME TO maker" &&
+	is_undone "drop table"
+'
+
+test_expect_success 'so does a policy; a comment, or a new body of a function for triggers, is in the way of nothing' '
+	given "$(cat uses.sql)" && pg "DROP POLICY opened ON t" -c "ALTER ROLE clerk RENAME TO scribe" &&
+	is_refused "drop trigger" "role clerk is called scribe" && pg "ALTER ROLE scribe RENAME TO clerk" && is_undone &&
+	pg "DROP TABLE t" -c "COMMENT ON TYPE mood IS \$\$new\$\$" \
+		-c "CREATE OR REPLACE FUNCTION passed() RETURNS trigger LANGUAGE plpgsql AS \$\$BEGIN RETURN NULL; END\$\$" &&
+	undo "drop table" && test "$(pg "SELECT m FROM t")" = sad
+'
+
+test_expect_success 'a table whose parent has lost rows meanwhile returns, but not with 0' '
+	given "$(cat uses.sql)" && pg "DROP TABLE t" -c "DELETE FROM parent WHERE k = 1" &&
+	! undo "drop table" 2>err && grep "refers to rows that table parent lacks" err && test "$(pg "SELECT k FROM t")" = 1
+'
+
+cat >owned.sql <<'EOF'
+CREATE ROLE leaver; CREATE SCHEMA side; CREATE TABLE own (k int); ALTER TABLE own OWNER TO leaver;
+CREATE TABLE other (k int, v int); GRANT SELECT, UPDATE (v) ON other TO leaver WITH GRANT OPTION; GRANT USAGE ON SCHEMA side TO leaver;
+GRANT CREATE ON SCHEMA public TO leaver; GRANT INSERT ON other TO clerk;
+CREATE POLICY narrow ON other AS RESTRICTIVE TO leaver, clerk USING (k > 0);
+ALTER DEFAULT PRIVILEGES FOR ROLE maker GRANT SELECT ON TABLES TO leaver;
+EOF
+
+test_expect_success 'DROP OWNED is undone with its grants, once the role is there' '
+	given "$(cat owned.sql)" && pg "DROP OWNED BY leaver" -c "DROP ROLE leaver" && is_refused "drop table" "no role leaver" &&
+	pg "CREATE ROLE leaver" && is_undone
+'
+
+test_expect_success 'a database needs its roles too, and --exact makes no copy of a table' '
+	given "CREATE ROLE gone; CREATE TABLE t (k int); GRANT SELECT ON t TO gone" &&
+	psql -Xq "$DDB_PG" -c "DROP DATABASE $database" -c "DROP ROLE gone" && ! undo 2>err && grep "no role gone" err && ! pg "SELECT 1" &&
+	psql -Xq "$DDB_PG" -c "CREATE ROLE gone" && is_undone && test_expect_code 64 ddb-backup restore saved -t t --as u --exact
+'
+
+test_done
