@@ -14,6 +14,7 @@
 #include "pg/define/partition.hpp"
 #include "pg/define/row_types.hpp"
 #include "pg/define/rule_text.hpp"
+#include "pg/define/shown_default.hpp"
 #include "pg/depend/bound_body.hpp"
 #include "pg/depend/dependencies.hpp"
 #include "pg/type/collation.hpp"
@@ -398,8 +399,11 @@ void pg_depend(Rows& out, const Schema& schema) {
     if (owned) out.add({oid_of_class, one.oid, 0, oid_of_class, oid_of(one.table->id), one.position, identity ? "i" : "a"});
     if (!identity) add_default(*one.table, one.position, one);
   }
-  for (const auto& [id, table] : schema.tables) {  // others that draw from it
+  for (const auto& [id, table] : schema.tables) {  // others that draw from it, or name a relation
     for (size_t i = 0; i < table.columns.size(); ++i) {
+      if (const std::string named = relation_in_default(schema, table.columns[i]); !named.empty() && named != table.name)
+        out.add({oid_of_attrdef, default_oid(oid_of(id), static_cast<int64_t>(i + 1)), 0, oid_of_class,
+                 relation_number(schema, named).value_or(0), 0, "n"});
       const std::string name = sql::drawn_by(table.columns[i]);
       if (name.empty()) continue;
       const auto stored = sql::find_sequence(schema, name);

@@ -1,12 +1,17 @@
 #include "pg/define/shown_default.hpp"
 
 #include "pg/define/column_default.hpp"
+#include "pg/define/names.hpp"
 #include "pg/parse/tree.hpp"
+#include "pg/query/bind/relation_columns.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
+#include "sql/parse/written_names.hpp"
+#include "sql/schema/twin_names.hpp"
+#include "sql/schema_text/default_text.hpp"
 
 namespace ddb::pg {
 
@@ -41,9 +46,20 @@ std::string fit_for_column(const std::string& expression) {
 
 }  // namespace
 
+std::string relation_in_default(const sql::Schema& schema, const sql::Column& column) {
+  if (!queries::holds_relations(column)) return {};
+  const auto [kind, text] = sql::DefaultLiteral::decode(column.default_sql);
+  if (kind != sql::DefaultLiteral::Kind::text) return {};
+  const sql::WrittenName written = sql::WrittenName::of(text);
+  const std::string stored = sql::stored_name_of(schema, {written.schema.empty() ? "public" : written.schema, written.name});
+  return has_relation(schema, stored) ? stored : "";
+}
+
 std::string default_text(const sql::Schema& schema, const sql::Table& table, const sql::Column& column) {
   if (sql::identity_of(column) != sql::Identity::none) return {};
   if (column.id == table.rowid_alias && !sql::Sequence::of(table)) return "nextval(" + sequence_literal(schema, table) + ")";
+  if (!relation_in_default(schema, column).empty())
+    return shown_definition(sql::quote_text(sql::DefaultLiteral::decode(column.default_sql).text) + "::regclass", schema);
   std::string text = shown_definition(define::default_words(column), schema);
   if (text.contains(' ')) text = fit_for_column(text);
   return sql::drawn_by(column).empty() ? text : with_sequences_shown(text, schema);
