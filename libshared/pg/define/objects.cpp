@@ -141,7 +141,11 @@ std::optional<Command> rename_or_move(const Text& text, const Node& root) {
   const std::string wanted =
       text.new_name(moves ? text.new_identity(kept, root["newschema"].text(), place.name)
                           : sql::ObjectIdentity{kept, std::string{place.schema}, std::string{root["newname"].text()}});
-  if (moves && wanted == name) return NoCommand{tag};
+  if (moves && wanted == name) {
+    if (!conditional && !has_relation(text.schema(), name) && !sql::find_sequence(text.schema(), sql::quote_name(name)))
+      stop("42P01", is_missing("relation", name));
+    return NoCommand{tag};
+  }
   if (kind == "VIEW" || (kind == "TABLE" && view != nullptr)) return as_command({tag, name, {RenameObject{wanted}}, conditional});
   if (kind == "INDEX" && text.schema().find_table_of_index(name) == nullptr)
     if (auto key = renamed_key(text.schema(), name, wanted)) return key;
