@@ -100,6 +100,8 @@ bool JournaledMeta::take_token(uint64_t table, Timestamp at) {
 Result<proto::JournalEntry> JournaledMeta::describe(const std::vector<env::MetaCompare>& compares,
                                                     const std::vector<env::MetaOp>& ops) {
   proto::JournalEntry entry;
+  const bool restarts =
+      std::ranges::any_of(ops, [](const env::MetaOp& op) { return proto::key_in_database(op.key).starts_with("rowid_floor/"); });
   for (const env::MetaOp& op : ops) {
     const BytesView name = proto::key_in_database(op.key);
     const auto compared = [&] { return std::ranges::find(compares, op.key, &env::MetaCompare::key); };
@@ -107,8 +109,8 @@ Result<proto::JournalEntry> JournaledMeta::describe(const std::vector<env::MetaC
     if (defines) entry.ops.push_back(op);
     if (name == proto::schema_head_key && compared() != compares.end()) entry.follows.push_back(compared()->mod_revision);
     if (name.starts_with("draft/") && !op.value) entry.draft = name;
-    // Who leases numbers, or gives back unused ones, compares the counter.
-    const bool may_end = is_counter_key(op.key) ? compared() == compares.end()
+    // Who leases numbers, or gives back unused ones, compares the counter. So may a restart.
+    const bool may_end = is_counter_key(op.key) ? restarts || compared() == compares.end()
                                                 : defines && !op.value && (!op.end.empty() || is_table_or_trigger_key(op.key));
     if (auto added = may_end ? add_ended(op, entry) : Result<void>{}; !added) return std::unexpected(added.error());
   }

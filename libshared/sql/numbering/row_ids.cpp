@@ -311,7 +311,8 @@ Result<void> RowIds::restart(uint64_t table, uint64_t next, bool is_called) {
   const Sequence before = blocks_->sequences[table];
   lock.unlock();
   const env::MetaOp record{.key = restart_key(table), .value = is_called ? Bytes{} : codec::encode(next), .end = {}, .lease = {}};
-  const std::vector<env::MetaOp> when_alone(is_called ? 0 : 1, record);
+  // The journal tells a restart from the return of a block by this record, and then keeps the mark for restores (J17).
+  const std::vector<env::MetaOp> when_alone(is_called && next >= before.next ? 0 : 1, record);
   auto put = before.alone_since <= before.recalled ? put_mark(table, next, {{mark_key(table), before.mark}}, when_alone) : Revision{};
   if (put && *put) return {};
   if (put) put = put_mark(table, next, {}, {record});
