@@ -44,6 +44,11 @@ test_expect_success "psql's -d still makes a directory, and says so" '
 	test_cmp /dev/null err && advises 64 "not a URL" ddb-route -d postgresql://ada:sesame@db/shop -c "SELECT 1" && ! grep sesame err
 '
 
+test_expect_success "psql's name of a database is no file, and no command runs" '
+	advises 1 "a database is named with --database" ddb-route --data third sales -c "CREATE TABLE early (n)" &&
+	advises 1 "Is a directory" ddb-route --data third shop -c "CREATE TABLE early (n)" && ! ddb-route --data third -c "SELECT * FROM early"
+'
+
 test_expect_success 'a SQLite file is to be imported' '
 	touch app.db && advises 73 "ddb-route import" ddb-route --data app.db -c "SELECT 1"
 '

@@ -4,7 +4,9 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
+#include <filesystem>
 
 #include "cli/progress.hpp"
 #include "cli/text.hpp"
@@ -194,12 +196,28 @@ class Filter {
   }
 
   Result<void> prepare(Script& script) {
+    if (auto named = check_file_names(); !named) return named;
     if (options_.read_only)
       if (auto set = session_->execute("PRAGMA query_only = ON"); !set) return std::unexpected(set.error().error);
     auto done = options_.init.empty() ? Result<void>{} : run_file(script, options_.init);
     for (const auto& text : options_.before)
       if (done) done = run_command(script, text);
     return done;
+  }
+
+  /// Users of psql name a database where ddb-route takes a file, and their commands must not run in another one.
+  Result<void> check_file_names() const {
+    const auto may_make_files = [](const std::string& command) { return command.starts_with('.'); };
+    if (options_.commands.empty() || std::ranges::any_of(options_.commands, may_make_files)) return {};
+    for (const std::string& path : options_.files) {
+      std::error_code error;
+      const bool is_word = path != "-" && path.find_first_of("./") == std::string::npos;
+      if (std::filesystem::is_directory(path, error))
+        return fail(Code::failed, fmt::format("cannot open {}: Is a directory", path), "a database is named with --database, and its directory with --data");
+      if (is_word && !std::filesystem::exists(path, error))
+        return fail(Code::failed, fmt::format("cannot open {}: No such file or directory", path), "a database is named with --database");
+    }
+    return {};
   }
 
   Result<void> run_texts(Script& script) {
