@@ -47,7 +47,7 @@ test_expect_success 'a namesake does not pass for the table, unless it is define
 
 test_expect_success 'nor with another sequence, nor a partition without its own constraints' '
 	given "CREATE TABLE t (k int, n serial); GRANT USAGE ON t_n_seq TO clerk" && pg "DROP TABLE t" -c "CREATE TABLE t (k int, n serial)" &&
-	is_refused "drop table" "table t exists" &&
+	is_refused "drop table" "t_n_seq exists" &&
 	given "CREATE TABLE p (k int PRIMARY KEY) PARTITION BY RANGE (k); CREATE TABLE q PARTITION OF p (CHECK (k > 1)) FOR VALUES FROM (0) TO (9)" &&
 	pg "DROP TABLE q" -c "CREATE TABLE q PARTITION OF p FOR VALUES FROM (0) TO (9)" && is_refused "drop table" "q exists"
 '
@@ -65,6 +65,84 @@ test_expect_success 'numbers that were drawn again are refused; under another ke
 	given "CREATE TABLE named (k text PRIMARY KEY, v int); INSERT INTO named VALUES (1, 1), (2, 2)" &&
 	pg "TRUNCATE named" -c "INSERT INTO named VALUES (1, 7)" && undo 2>err && grep "warning: table named has other values for 1" err &&
 	test "$(pg "SELECT v FROM named ORDER BY k" | xargs)" = "7 2"
+'
+
+test_expect_success 'a sequence that was drawn and restarted within one increment returns to its number' '
+	for strict in on off; do
+		given "SET ddb.strict = $strict; CREATE TABLE t (id serial PRIMARY KEY, n serial); INSERT INTO t VALUES (DEFAULT), (DEFAULT)" &&
+			pg "TRUNCATE t RESTART IDENTITY" && is_undone && test "$(pg "INSERT INTO t DEFAULT VALUES RETURNING id > 2 AND n > 2")" = t || return
+	done
+'
+
+test_expect_success 'references that SET NULL and SET DEFAULT have overwritten return' '
+	given "CREATE TABLE t (k int PRIMARY KEY); INSERT INTO t VALUES (1), (2);
+		CREATE TABLE c (id serial PRIMARY KEY, a int REFERENCES t ON DELETE SET NULL, b int REFERENCES t ON DELETE SET DEFAULT);
+		INSERT INTO c (a, b) VALUES (1, 2), (NULL, 1), (2, NULL)" && pg "DELETE FROM t" && is_undone &&
+	pg "DELETE FROM t" -c "DELETE FROM c WHERE id = 3" -c "UPDATE c SET id = 7 WHERE id = 2" && undo truncate &&
+	test "$(pg "SELECT * FROM c ORDER BY 1" | xargs)" = "1|1|2 7||" &&
+	given "CREATE TABLE t (k int PRIMARY KEY); INSERT INTO t VALUES (1); CREATE TABLE c (id int PRIMARY KEY, a int) PARTITION BY LIST (id);
+		CREATE TABLE d PARTITION OF c (FOREIGN KEY (a) REFERENCES t ON DELETE SET NULL) FOR VALUES IN (1);
+		CREATE TABLE e PARTITION OF c FOR VALUES IN (2); INSERT INTO c VALUES (1, 1), (2, 1)" &&
+	pg "DELETE FROM t" -c "UPDATE e SET a = NULL" && undo && test "$(pg "SELECT * FROM c ORDER BY 1" | xargs)" = "1|1 2|" &&
+	given "CREATE TABLE t (k int PRIMARY KEY); CREATE TABLE c (id serial PRIMARY KEY, a int REFERENCES t ON DELETE SET NULL);
+		INSERT INTO t VALUES (1); INSERT INTO c (a) VALUES (1)" &&
+	ddb-route --database "$database" -c "PRAGMA foreign_keys = ON; DROP TABLE t" && is_undone
+'
+
+cat >rows.sql <<'EOF'
+CREATE TYPE mood AS ENUM ('sad', 'glad'); CREATE SEQUENCE q;
+CREATE TABLE t (k int PRIMARY KEY, price int CONSTRAINT halves CHECK (price / 2 > 1), m mood DEFAULT 'sad', n int DEFAULT nextval('q'));
+INSERT INTO t VALUES (1, 100);
+EOF
+
+test_expect_success 'rows do not return to a column or a label that has got the old name' '
+	given "$(cat rows.sql)" && pg "DELETE FROM t" -c "ALTER TABLE t RENAME price TO former" -c "ALTER TABLE t ADD price int" &&
+	is_refused truncate "column price of table t is called former" && pg "ALTER TABLE t RENAME TO u" && is_refused truncate "t is called u" &&
+	given "$(cat rows.sql)" && pg "DELETE FROM t" -c "ALTER TYPE mood RENAME VALUE \$\$sad\$\$ TO \$\$low\$\$" -c "ALTER TYPE mood ADD VALUE \$\$sad\$\$" &&
+	is_refused truncate "type mood has changed"
+'
+
+test_expect_success 'an expression does not return to another type, label or sequence' '
+	given "$(cat rows.sql)" && pg "ALTER TABLE t DROP CONSTRAINT halves" -c "ALTER TABLE t ALTER price TYPE numeric" &&
+	is_refused "drop check" "column price of table t has another type" &&
+	given "$(cat rows.sql)" && pg "ALTER TABLE t ALTER m DROP DEFAULT" -c "ALTER TYPE mood RENAME VALUE \$\$sad\$\$ TO \$\$low\$\$" &&
+	is_refused "drop default" "type mood has changed" &&
+	given "$(cat rows.sql)" && pg "ALTER TABLE t ALTER n DROP DEFAULT" -c "ALTER SEQUENCE q RENAME TO r" -c "CREATE SEQUENCE q" &&
+	is_refused "drop default" "q is called r" &&
+	given "$(cat rows.sql)" && pg "DROP TABLE t" -c "DROP SEQUENCE q" -c "CREATE SEQUENCE q INCREMENT 10" && is_refused "drop table" "q exists"
+'
+
+test_expect_success 'an index returns once with its partition, and before the key that needs it; no key returns twice' '
+	given "CREATE TABLE p (k int PRIMARY KEY, v int) PARTITION BY RANGE (k); CREATE TABLE q PARTITION OF p FOR VALUES FROM (0) TO (9);
+		CREATE TABLE rest PARTITION OF p DEFAULT; CREATE INDEX ON q (v)" && pg "DROP TABLE q" && is_undone &&
+	given "CREATE TABLE t (k int); CREATE UNIQUE INDEX u ON t (k); CREATE TABLE c (k int REFERENCES t (k))" &&
+	pg "DROP INDEX u CASCADE" && is_undone && is_refused "drop foreign key" "already exists"
+'
+
+cat >trigger.sql <<'EOF'
+CREATE TABLE t (k int); CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
+CREATE TRIGGER g BEFORE INSERT OR UPDATE ON t FOR EACH ROW EXECUTE FUNCTION f();
+EOF
+
+test_expect_success 'changes that lose nothing are not listed, and no policy returns beside its namesake' '
+	given "CREATE TABLE t (k int CONSTRAINT c CHECK (k > 0)); INSERT INTO t VALUES (1); CREATE POLICY p ON t USING (true); CREATE INDEX i ON t (k);
+		CREATE MATERIALIZED VIEW m AS TABLE t; CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS \$\$BEGIN RETURN NEW; END\$\$;
+		CREATE TRIGGER g BEFORE INSERT ON t FOR EACH ROW EXECUTE FUNCTION f()" &&
+	pg "ALTER POLICY p ON t USING (k > 5)" -c "ALTER POLICY p ON t TO clerk" -c "ALTER POLICY p ON t RENAME TO q" -c "REFRESH MATERIALIZED VIEW m" \
+		-c "ALTER TRIGGER g ON t RENAME TO h" -c "ALTER INDEX i RENAME TO j" -c "ALTER TABLE t RENAME CONSTRAINT c TO d" -c "ALTER FUNCTION f RENAME TO e" \
+		-c "CREATE OR REPLACE TRIGGER h BEFORE UPDATE ON t FOR EACH ROW EXECUTE FUNCTION e()" &&
+	! undo && test_cmp /dev/null undo.sh &&
+	pg "DROP POLICY q ON t" -c "CREATE POLICY q ON t USING (false)" && is_refused "drop trigger" "t has a policy q again" &&
+	given "$(cat trigger.sql)" && pg "DROP TRIGGER g ON t" && is_undone &&
+	given "$(cat trigger.sql)" && pg "DROP TRIGGER g ON t" -c "CREATE TRIGGER g BEFORE DELETE ON t FOR EACH ROW EXECUTE FUNCTION f()" &&
+	is_refused "drop trigger" "t has a trigger g again"
+'
+
+test_expect_success 'a table waits for the name of its key, and each dropped column gets a copy of its own' '
+	given "CREATE TABLE t (k int PRIMARY KEY, a int, b int)" && pg "DROP TABLE t" -c "CREATE TABLE t (k int PRIMARY KEY)" -c "ALTER TABLE t RENAME TO u" &&
+	is_refused "drop table" "key called t_pkey" && pg "ALTER TABLE u RENAME CONSTRAINT t_pkey TO u_pkey" && undo "drop table" &&
+	given "CREATE TABLE t (k int, a int, b int); INSERT INTO t VALUES (1, 2, 3)" && pg "ALTER TABLE t DROP a" -c "ALTER TABLE t DROP b" && undo &&
+	test "$(pg "SELECT a, t_then.b FROM t_then, t_then2")" = "2|3"
 '
 
 cat >keys.sql <<'EOF'

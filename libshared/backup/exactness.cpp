@@ -1,11 +1,13 @@
 #include "backup/exactness.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <memory>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "backup/prerequisites.hpp"
@@ -15,6 +17,7 @@
 #include "sql/catalog/schema_store.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/partition_tree.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/session.hpp"
@@ -71,6 +74,20 @@ std::vector<uint64_t> ids_in(const sql::Schema& schema) {
   return ids;
 }
 
+/// A table that was renamed to make room keeps the names of its keys. Returns a key's name that would be there twice; empty: none.
+std::string taken_key_name(const sql::Schema& returning, const sql::Schema& present) {
+  std::set<std::pair<std::string, std::string>> taken;
+  for (const auto& [id, table] : present.tables)
+    for (const auto& key : descriptor_of(table).keys) taken.emplace(table.identity.schema, key.name);
+  for (const auto& [id, table] : returning.tables) {
+    for (const auto& key : descriptor_of(table).keys) {
+      std::string name = table.identity.name + (key.primary ? "_pkey" : fmt::format("_{}_key", fmt::join(key.columns, "_")));
+      if (key.name.empty() && taken.contains({table.identity.schema, name})) return name;
+    }
+  }
+  return {};
+}
+
 /// Collects the parents in the rows of PRAGMA foreign_key_check.
 class MissedParents final : public sql::RowSink {
  public:
@@ -101,12 +118,13 @@ Result<void> Exactness::check_namesakes(const sql::Schema& present, bool has_sam
   if (!saved_roles) return std::unexpected(saved_roles.error());
   const sql::Schema& saved = selected_.whole;
   for (const uint64_t id : ids_in(selected_.databases.front().schema)) {
-    if (selected_.needed.contains(id)) continue;
+    const bool is_sequence = saved.tables.contains(id) && sql::Sequence::of(saved.tables.at(id));
+    if (selected_.needed.contains(id) && !is_sequence) continue;
     const uint64_t namesake = id_of_name(present, std::string{sql::stored_name_of_object(saved, id)});
     if (namesake == 0 || (has_same_ids && namesake == id)) continue;
     if (statements_of(saved, *saved_roles, id) != statements_of(present, roles_, namesake))
       return inexact(sql::describe_object(present, namesake) + " exists, with another definition or other rights",
-                     "rename or drop it first");
+                     "rename or drop it and run this command again");
   }
   return {};
 }
@@ -132,9 +150,43 @@ Result<void> Exactness::check_prerequisites(const sql::Schema& returning, const 
   return change ? inexact(*change, "undo that change first") : Result<void>{};
 }
 
+Result<void> Exactness::check_names(const sql::Schema& present, uint64_t number) const {
+  for (const auto& [id, table] : selected_.databases.front().schema.tables) {
+    const std::string_view name = has_same_ids(number) ? sql::stored_name_of_object(present, id) : "";
+    if (!name.empty() && name != table.name && !sql::Sequence::of(table))
+      return fail(Code::refused, fmt::format("the restore would not be exact: table {} is called {} now", table.name, name),
+                  "give it its former name for the restore");
+  }
+  return {};
+}
+
+/// Saved rows go into the columns of the same names, and have labels as texts. So a table may only have gained these since.
+Result<void> Exactness::check_kept(const FittedObjects& fitted, const sql::Schema& present, bool has_same_ids) const {
+  const sql::Schema& saved = selected_.whole;
+  for (const auto& [was, is] : fitted.kept) {
+    for (const sql::Column& column : was.columns) {
+      const sql::Column* const same = has_same_ids && was.id == is.id ? is.column(column.id) : nullptr;
+      if (same != nullptr && !sql::same_name(same->name, column.name))
+        return fail(Code::refused,
+                    fmt::format("the restore would not be exact: column {} of table {} is called {} now", column.name, is.name,
+                                same->name),
+                    "give it its former name for the restore, or restore the table beside the present one with --as");
+    }
+  }
+  for (const auto& [id, type] : selected_.databases.front().schema.types) {
+    const sql::SchemaObject* const now = present.find_type(type.name);
+    const auto *const was = sql::object_as<sql::EnumDescriptor>(type), *const is = now != nullptr
+                                                                                       ? sql::object_as<sql::EnumDescriptor>(*now)
+                                                                                       : nullptr;
+    if (was != nullptr && is != nullptr && std::ranges::mismatch(was->labels, is->labels).in1 != was->labels.end())
+      return inexact(sql::describe_object(saved, id) + " has changed since", "undo that change first");
+  }
+  return {};
+}
+
 Result<void> Exactness::check_objects(const FittedObjects& fitted, const sql::Schema& present, uint64_t number) const {
-  const bool has_same_ids = is_same_cluster_ && number == selected_.databases.front().number;
-  if (auto same = check_namesakes(present, has_same_ids); !same) return same;
+  if (auto same = check_namesakes(present, has_same_ids(number)); !same) return same;
+  if (auto same = check_kept(fitted, present, has_same_ids(number)); !same) return same;
   sql::Schema returning = fitted.fresh;
   for (const std::string& name : fitted.partitions) {
     returning.put(*selected_.whole.find_object(name));
@@ -142,7 +194,9 @@ Result<void> Exactness::check_objects(const FittedObjects& fitted, const sql::Sc
       returning.triggers.emplace(trigger->id, *trigger);
   }
   if (ids_in(returning).empty()) return {};
-  if (auto same = check_prerequisites(returning, present, has_same_ids); !same) return same;
+  if (const std::string name = taken_key_name(returning, present); !name.empty())
+    return inexact("another table has a key called " + name, "rename that constraint");
+  if (auto same = check_prerequisites(returning, present, has_same_ids(number)); !same) return same;
   const auto returns = [&](uint64_t id) { return returning.tables.contains(id) || returning.objects().contains(id); };
   if (returning.access) returning.access = std::make_shared<const sql::Access>(rights_on(*returning.access, returns));
   return check_roles(returning);

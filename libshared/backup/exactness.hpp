@@ -18,10 +18,14 @@ class Exactness {
 
   /// Each owner, grantee and role of a policy in `restored` must still have its name.
   Result<void> check_roles(const sql::Schema& restored) const;
-  /// The same for single tables, and what they refer to must be as it was. `present` is the schema of database `number`.
+  /// No selected table that has stayed may have another name now. `present` is the schema of database `number`.
+  Result<void> check_names(const sql::Schema& present, uint64_t number) const;
+  /// As check_roles(), for single tables, and what they refer to must be as it was.
   Result<void> check_objects(const FittedObjects& fitted, const sql::Schema& present, uint64_t number) const;
 
  private:
+  bool has_same_ids(uint64_t number) const { return is_same_cluster_ && number == selected_.databases.front().number; }
+  Result<void> check_kept(const FittedObjects& fitted, const sql::Schema& present, bool has_same_ids) const;
   Result<void> check_namesakes(const sql::Schema& present, bool has_same_ids) const;
   Result<void> check_prerequisites(const sql::Schema& returning, const sql::Schema& present, bool has_same_ids) const;
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "backup/prerequisites.hpp"
+#include "backup/losses.hpp"
 #include "backup/replay.hpp"
 
 namespace ddb::backup {
@@ -16,43 +16,6 @@ namespace ddb::backup {
 struct RestorableSpan {
   Timestamp from;
   Timestamp to;
-};
-
-/// Something that a change took away.
-struct Loss {
-  enum class Kind : uint8_t {
-    database,
-    table,
-    view,
-    replaced_table,
-    rows,
-    column,
-    foreign_key,
-    index,
-    trigger,
-    check,
-    default_value,
-    sequence,
-    function,
-    type,
-    schema,
-    extension,
-    collation,
-    grants
-  };
-
-  Kind kind = Kind::table;
-  Timestamp before{};                  // the last moment that is known to have it
-  Timestamp after{};                   // the first one that is known not to; the next timestamp, if the journal has told it
-  std::string database{};              // empty: the main one
-  std::vector<std::string> objects{};  // as people name them
-  std::vector<std::string> restore{};  // the tables and views whose restore brings it back
-  bool merges = false;                 // some of these names, or the database's, are in use at the end of the backups
-  std::string definition{};            // of what has no rows of its own: the statement that makes it again
-  uint64_t number = 0;                 // of the database
-  std::string renamed{};               // the last name of the database, if that is another one
-  Prerequisites prerequisites{};       // of `definition`
-  std::string obstacle{};              // the later change that keeps `definition` from bringing it back; empty: none
 };
 
 /// Follows the heads of backups, oldest first. Errors: bad_data and refused, as sql::SchemaStore::load().

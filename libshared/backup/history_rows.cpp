@@ -5,7 +5,9 @@
 
 #include <algorithm>
 #include <cctype>
+#include <map>
 #include <ranges>
+#include <utility>
 
 #include "backup/archive.hpp"
 #include "backup/timeline.hpp"
@@ -58,7 +60,10 @@ std::string_view event_of(Loss::Kind kind) {
   return {};
 }
 
-std::string undo_command(const Loss& loss, const std::vector<std::string>& source) {
+using Copies = std::map<std::pair<uint64_t, std::string>, int>;
+
+/// `copies`: counts those of each table that earlier commands make.
+std::string undo_command(const Loss& loss, const std::vector<std::string>& source, Copies& copies) {
   const std::string database = loss.database.empty() ? "" : with_value("--database", "--database", loss.database);
   if (!loss.obstacle.empty())
     return fmt::format("echo {} >&2; false", shell_word(loss.obstacle + ", so adapt this: " + sql::on_one_line(loss.definition)));
@@ -74,8 +79,10 @@ std::string undo_command(const Loss& loss, const std::vector<std::string>& sourc
   if (!loss.merges) return command + " --exact";
   // What has another definition now can only come back beside it.
   if (loss.kind == Loss::Kind::database) return command + with_value("--as", "--as", loss.database + "_then");
-  if (loss.kind == Loss::Kind::column || loss.kind == Loss::Kind::replaced_table)
-    return command + with_value("--as", "--as", loss.restore.front() + "_then");
+  if (loss.kind == Loss::Kind::column || loss.kind == Loss::Kind::replaced_table) {
+    const int number = ++copies[{loss.number, loss.restore.front()}];
+    return command + with_value("--as", "--as", loss.restore.front() + "_then" + (number > 1 ? std::to_string(number) : ""));
+  }
   return command + " --missing --exact";
 }
 
@@ -87,12 +94,13 @@ Result<void> add_timeline(Archive& archive, const std::vector<std::string>& sour
   if (!losses) return std::unexpected(losses.error());
   rows.suspects = archive.suspects();
   rows.spans.insert(rows.spans.end(), history.spans().rbegin(), history.spans().rend());
+  Copies copies;
   for (const Loss& loss : *losses | std::views::reverse) {
     const bool is_exact = loss.before == loss.after.prev();
     rows.losses.push_back({std::string{event_of(loss.kind)}, is_exact ? loss.after : loss.before,
                            is_exact ? std::nullopt : std::optional{loss.after}, loss.database,
                            loss.objects.empty() ? loss.database : fmt::format("{}", fmt::join(loss.objects, ", ")),
-                           undo_command(loss, source)});
+                           undo_command(loss, source, copies)});
   }
   return {};
 }

@@ -2,13 +2,18 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <variant>
 #include <vector>
 
 #include "sql/access/scopes.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/partition_tree.hpp"
 #include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::backup {
 
@@ -33,13 +38,25 @@ std::string meaning_of(const sql::SchemaObject& object) {
 
 }  // namespace
 
+bool is_same_trigger(const sql::Trigger& one, const sql::Trigger& other) {
+  const sql::TriggerDescriptor &a = descriptor_of(one), &b = descriptor_of(other);
+  return a.function && b.function && a.relation == b.relation && one.identity.name == other.identity.name;
+}
+
 Prerequisites::Object& Prerequisites::add(const sql::Schema& saved, uint64_t id, const std::set<sql::PossibleName>& names) {
   const Object blank{std::string{sql::stored_name_of_object(saved, id)}, sql::describe_object(saved, id)};
   Object& object = objects_.try_emplace(id, blank).first->second;
   if (saved.types.contains(id)) object.meaning = meaning_of(saved.types.at(id));
   if (!saved.tables.contains(id)) return object;
-  for (const sql::Column& column : saved.tables.at(id).columns)
-    if (names.contains({"", sql::to_lower(column.name)})) object.columns[column.id] = column.name;
+  const sql::Table& table = saved.tables.at(id);
+  for (const sql::Column& column : table.columns) {
+    if (!names.contains({"", sql::to_lower(column.name)})) continue;
+    object.columns[column.id] = {column.name, column.type};
+    const std::set<sql::PossibleName> words =
+        saved.types.empty() ? std::set<sql::PossibleName>{} : sql::possible_names(column.type);
+    for (const auto& [number, type] : saved.types)
+      if (is_among(words, type) || type.name == descriptor_of(table).column(column.name).domain) add(saved, number, {});
+  }
   return object;
 }
 
@@ -53,6 +70,8 @@ void Prerequisites::add_called_by(const sql::Schema& saved, std::string_view tex
   for (const sql::ObjectMap* const objects : {&saved.types, &saved.routines})
     for (const auto& [id, object] : *objects)
       if (is_among(names, object)) add(saved, id, names).meaning = meaning_of(object);
+  for (const auto& [id, table] : saved.tables)
+    if (is_among(names, table) && sql::Sequence::of(table)) add(saved, id, {});
 }
 
 void Prerequisites::add_named_by(const sql::Schema& saved, std::string_view text) {
@@ -92,6 +111,18 @@ std::optional<std::string> Prerequisites::first_change(const sql::Access& presen
 
 std::optional<std::string> Prerequisites::first_change(const sql::Schema& present, bool has_same_ids,
                                                        const Returns& returns) const {
+  if (replaced_ && std::ranges::none_of(present.triggers, [&](const auto& one) { return one.second.sql == replaced_->sql; }))
+    return "the policy has changed since";
+  for (const sql::Trigger& saved : triggers_) {
+    const std::string& relation = descriptor_of(saved).relation;
+    const auto policy = sql::Policy::of(saved);
+    for (const sql::Trigger* const other : sql::triggers_on(present, relation)) {
+      if (const auto now = policy ? sql::Policy::of(*other) : std::nullopt; now && now->name == policy->name)
+        return fmt::format("table {} has a policy {} again", relation, policy->name);
+      if (is_same_trigger(saved, *other) && descriptor_of(saved).function != descriptor_of(*other).function)
+        return fmt::format("table {} has a trigger {} again", relation, saved.identity.name);
+    }
+  }
   for (const auto& [id, object] : objects_) {
     const std::string_view name_now = has_same_ids ? sql::stored_name_of_object(present, id) : "";
     if (!name_now.empty() && name_now != object.name) return fmt::format("{} is called {} now", object.described, name_now);
@@ -102,10 +133,12 @@ std::optional<std::string> Prerequisites::first_change(const sql::Schema& presen
     if (other != nullptr && !object.meaning.empty() && meaning_of(*other) != object.meaning)
       return object.described + " has changed since";
     if (table == nullptr) continue;
-    for (const auto& [column, name] : object.columns) {
-      const sql::Column* const now = table->find_column(name);
+    for (const auto& [column, was] : object.columns) {
+      const sql::Column* const now = table->find_column(was.name);
       if (now == nullptr || (!name_now.empty() && table->column(column) != nullptr && now->id != column))
-        return fmt::format("column {} of {} has been renamed or dropped since", name, object.described);
+        return fmt::format("column {} of {} has been renamed or dropped since", was.name, object.described);
+      if (!sql::same_name(sql::without_affinity_suffix(now->type), sql::without_affinity_suffix(was.type)))
+        return fmt::format("column {} of {} has another type now", was.name, object.described);
     }
   }
   return std::nullopt;

@@ -8,21 +8,29 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sql/parse/possible_names.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::backup {
 
+/// True if both are one trigger to PostgreSQL's clients. It is stored once for each of its events.
+bool is_same_trigger(const sql::Trigger& one, const sql::Trigger& other);
+
 /// It does not refer to the schemas that it is given.
 class Prerequisites {
  public:
-  /// Adds the table, view or type of this stored name, if `saved` has one, with those of its columns that `text` may name.
+  /// Adds the table, view or type of this stored name, if `saved` has one, with the columns that `text` may name, and their types.
   void add(const sql::Schema& saved, const std::string& name, std::string_view text);
-  /// Adds the types and functions that `text` may name. It may have inlined these functions, so their bodies count too.
+  /// Adds the types, functions and sequences that `text` may name. It may have inlined a function, so the body counts too.
   void add_called_by(const sql::Schema& saved, std::string_view text);
   /// Adds all that `text` may name. That can be too much, but never too little.
   void add_named_by(const sql::Schema& saved, std::string_view text);
+  /// Demands that no other policy or trigger has the name of this one. Their stored names may differ, so nothing else refuses that.
+  void add_free_name(const sql::Trigger& trigger) { triggers_.push_back(trigger); }
+  /// Demands that a policy which the undo drops is still as it was, so that no later change is lost.
+  void add_replaced(const sql::Trigger& policy) { replaced_ = policy; }
   /// Adds a role of `saved`, if it has one with this id.
   void add_role(const sql::Access& saved, uint64_t id);
   /// Adds the roles that a trigger is for, if it stores a policy.
@@ -38,17 +46,23 @@ class Prerequisites {
   std::optional<std::string> first_change(const sql::Access& present, bool has_same_ids) const;
 
  private:
+  struct Column {
+    std::string name;
+    std::string type;
+  };
   struct Object {
     std::string name;
-    std::string described;                      // such as "table item"
-    std::map<uint32_t, std::string> columns{};  // by their ids
-    std::string meaning{};                      // of a type or a function: what its users have copied; empty: nothing
+    std::string described;                 // such as "table item"
+    std::map<uint32_t, Column> columns{};  // by their ids
+    std::string meaning{};                 // of a type or a function: what its users have copied; empty: nothing
   };
 
   Object& add(const sql::Schema& saved, uint64_t id, const std::set<sql::PossibleName>& names);
 
   std::map<uint64_t, Object> objects_;
   std::map<uint64_t, std::string> roles_;
+  std::vector<sql::Trigger> triggers_;
+  std::optional<sql::Trigger> replaced_;
 };
 
 }  // namespace ddb::backup

@@ -4,7 +4,8 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <list>
+#include <deque>
+#include <ranges>
 #include <string>
 
 #include "codec/group_key.hpp"
@@ -12,6 +13,7 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/row_decoder.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/session.hpp"
 #include "sql/write/typed_values.hpp"
@@ -106,6 +108,37 @@ class SavedRows {
     return found ? Result<uint64_t>{found->rows} : std::unexpected(found.error().error);
   }
 
+  /// Gives rows the saved values of a key again, where its ON DELETE SET NULL or SET DEFAULT has overwritten them. Run it before
+  /// the parents return. `is_parent_new`: all its rows were missing. Empty: the saved table lacks a column of the key.
+  std::string reference_text(const sql::ForeignKey& key, bool is_parent_new) const {
+    std::vector<std::string> names, saved, conditions{same_key_text()}, parent;
+    for (size_t i = 0; i < key.child_columns.size(); ++i) {
+      const sql::Column& column = key.child->columns[key.child_columns[i]];
+      if (saved_.find_column(column.name) == nullptr) return {};
+      const std::string name = sql::quote_name(column.name), value = saved_value(column);
+      parent.push_back(
+          fmt::format("p.{}{} = {}", sql::quote_name(key.parent->columns[key.parent_columns[i]].name), key.collate(i), value));
+      const bool is_set = key.set_on_delete.empty() || std::ranges::count(key.set_on_delete, key.child_columns[i]) > 0;
+      const bool has_default = key.on_delete == sql::KeyAction::set_default && !column.default_sql.empty();
+      conditions.push_back(fmt::format("{} IS NOT NULL AND t.{} IS ({})", value, name,
+                                       !is_set       ? value
+                                       : has_default ? column.default_sql
+                                                     : "NULL"));
+      if (is_set) names.push_back(name), saved.push_back(value);
+    }
+    if (!is_parent_new)
+      conditions.push_back(fmt::format("NOT EXISTS (SELECT 1 FROM main.{} p WHERE {})", sql::quote_name(key.parent->name),
+                                       fmt::join(parent, " AND ")));
+    if (!key.condition.empty()) {  // its names must not mean the columns of `s`
+      std::vector<std::string> row;
+      for (const sql::Column& column : key.child->columns)
+        row.push_back(fmt::format("t.{0} AS {0}", sql::quote_name(column.name)));
+      conditions.push_back(fmt::format("(SELECT {} FROM (SELECT {}))", key.condition, fmt::join(row, ", ")));
+    }
+    return fmt::format("UPDATE OR ABORT main.{} AS t SET ({}) = ({}) FROM {} s WHERE {}", sql::quote_name(present_.name),
+                       fmt::join(names, ", "), fmt::join(saved, ", "), name_, fmt::join(conditions, " AND "));
+  }
+
   /// A number that was drawn again says nothing about the row that has it. Any other key stands for the same thing as before.
   bool has_drawn_keys() const {
     const auto is_drawn = [&](const sql::KeyColumn& key) {
@@ -166,6 +199,8 @@ class SavedRows {
   uint64_t bytes_ = 0;
 };
 
+bool overwrites(sql::KeyAction action) { return action == sql::KeyAction::set_null || action == sql::KeyAction::set_default; }
+
 std::vector<std::string> key_names(const sql::Table& table) {
   std::vector<std::string> names;
   for (const sql::KeyColumn& key : table.primary_key) names.push_back(sql::to_lower(table.column(key.column)->name));
@@ -179,6 +214,7 @@ class Refill {
       const auto wanted = job.wanted_rows.find(pair.first.id);
       saved_.emplace_back(pair, wanted == job.wanted_rows.end() ? std::vector<std::string>{} : wanted->second);
     }
+    for (const TablePair& pair : job.referrers) saved_.emplace_back(pair, std::vector<std::string>{});
   }
 
   Result<void> read(Archive& archive, Timestamp at, const std::function<void()>& yield) {
@@ -205,10 +241,12 @@ class Refill {
     if (done) done = run_all({"BEGIN", "PRAGMA defer_foreign_keys = ON"});
     for (auto rows = saved_.begin(); done && rows != saved_.end(); ++rows) done = rows->check_rowids(session_);
     if (done) done = job_.prepare(session_);
-    for (auto rows = saved_.begin(); done && job_.exact && rows != saved_.end(); ++rows) done = check_replaced(*rows);
+    if (done) done = restore_references();
+    for (const SavedRows& rows : filled())
+      if (done && job_.exact) done = check_replaced(rows);
     if (!done) return std::unexpected(done.error());
     uint64_t count = 0, bytes = 0;
-    for (const SavedRows& rows : saved_) {
+    for (const SavedRows& rows : filled()) {
       const auto changes = run(rows.insert_text());
       if (!changes) return changes;
       count += *changes;
@@ -225,6 +263,31 @@ class Refill {
   const std::vector<std::string>& warnings() const { return warnings_; }
 
  private:
+  Result<void> restore_references() {
+    const auto schema = session_.present_schema();
+    const auto is_among = [](const auto& names, const std::string& name) {
+      return std::ranges::any_of(names, [&](const std::string& one) { return sql::same_name(one, name); });
+    };
+    const auto refilled = filled() | std::views::transform(&SavedRows::table);
+    for (const SavedRows& rows : saved_ | std::views::drop(job_.tables.size())) {
+      const sql::Table* const table = schema->find_table(rows.table());
+      for (const sql::ForeignKey& key : table != nullptr ? sql::foreign_keys(*schema, *table) : std::vector<sql::ForeignKey>{}) {
+        const bool is_new = is_among(job_.new_tables, key.parent_name);
+        if (!overwrites(key.on_delete) || key.parent == nullptr || key.mismatch ||
+            (!is_new && !is_among(refilled, key.parent_name)))
+          continue;
+        const std::string text = rows.reference_text(key, is_new);
+        if (auto done = text.empty() ? Result<void>{} : run_all({text}); !done) return done;
+      }
+    }
+    return {};
+  }
+
+  /// Those of the job's tables; its referrers follow them.
+  std::ranges::subrange<std::deque<SavedRows>::const_iterator> filled() const {
+    return {saved_.begin(), saved_.begin() + std::ssize(job_.tables)};
+  }
+
   Result<void> check_replaced(const SavedRows& rows) {
     const auto count = rows.count_replaced(session_);
     if (!count || *count == 0) return count ? Result<void>{} : std::unexpected(count.error());
@@ -266,7 +329,7 @@ class Refill {
 
   sql::Session& session_;
   const RefillJob& job_;
-  std::list<SavedRows> saved_;
+  std::deque<SavedRows> saved_;
   std::vector<std::string> warnings_;
 };
 
@@ -290,6 +353,16 @@ Result<void> check_refill(const TablePair& tables) {
   if (saved.primary_key.empty() && sql::rowid_name(present).empty())
     return refuse("has no primary key, and its columns hide its rowid");
   return {};
+}
+
+std::vector<TablePair> referrers_of(const sql::Schema& named, const sql::Schema& saved, const sql::Schema& present) {
+  std::vector<TablePair> referrers;
+  for (const auto& [id, table] : present.tables) {
+    const auto has_lost = [&](const auto& key) { return overwrites(key.on_delete) && named.find_table(key.parent) != nullptr; };
+    if (std::ranges::none_of(descriptor_of(table).foreign_keys, has_lost) || named.find_table(table.name) != nullptr) continue;
+    if (const sql::Table* const was = saved.find_table(table.name)) referrers.emplace_back(*was, table);
+  }
+  return referrers;
 }
 
 Result<uint64_t> refill(Connection& connection, Archive& archive, Timestamp at, const RefillJob& job) {

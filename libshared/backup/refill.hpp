@@ -20,6 +20,9 @@ using TablePair = std::pair<sql::Table, sql::Table>;
 /// refused: the present table cannot take the saved one's rows as they are.
 Result<void> check_refill(const TablePair& tables);
 
+/// The other tables that have a key with ON DELETE SET NULL or SET DEFAULT to one of `named`.
+std::vector<TablePair> referrers_of(const sql::Schema& named, const sql::Schema& saved, const sql::Schema& present);
+
 struct RefillJob {
   uint64_t database = 0;  // the cluster's number of it
   std::vector<TablePair> tables;
@@ -30,10 +33,13 @@ struct RefillJob {
   std::function<void(uint64_t bytes)> before_commit;
   /// J43. A newer row with the key of a saved one is refused if that key is a drawn number, and otherwise reported.
   bool exact = false;
+  /// These get no rows, but the values that ON DELETE SET NULL or SET DEFAULT has overwritten return with their parents.
+  std::vector<TablePair> referrers{};
+  std::vector<std::string> new_tables{};  // that the same restore has just created
 };
 
-/// Inserts, in one transaction, each row of the moment `at` whose key its table does not have; returns their number. No other row changes,
-/// and no trigger fires. The rows wait in temporary tables.
+/// Inserts, in one transaction, each row of the moment `at` whose key its table does not have; returns their number. No other row changes
+/// but those of referrers, and no trigger fires. The rows wait in temporary tables.
 /// Errors: those of the archive and of the cluster; those of constraints.
 Result<uint64_t> refill(Connection& connection, Archive& archive, Timestamp at, const RefillJob& job);
 

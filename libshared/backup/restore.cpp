@@ -529,16 +529,24 @@ Result<std::vector<std::string>> map_partition_rights(Selected& selected, const 
   return map.warnings();
 }
 
-/// J43. Rows alone need nothing from the backup, so then `fitted` loses the objects that only their tables had needed.
-Result<void> make_exact(Connection& connection, const Selected& selected, FittedObjects& fitted, const sql::Schema& present,
-                        uint64_t number) {
-  const auto is_named = [&](const auto& entry) { return !selected.needed.contains(entry.first); };
-  if (fitted.partitions.empty() && std::ranges::none_of(fitted.fresh.tables, is_named) &&
-      std::ranges::none_of(fitted.fresh.objects(), is_named))
-    fitted.fresh = {};
+/// As fit_objects(), by J43. Rows alone need nothing else from the backup.
+Result<FittedObjects> fit_exactly(Connection& connection, const Selected& selected, const sql::Schema& present, uint64_t number,
+                                  bool merges) {
   const auto roles = read_roles(connection.meta());
   if (!roles) return std::unexpected(roles.error());
-  return Exactness{selected, *roles, selected.cluster == connection.cluster()}.check_objects(fitted, present, number);
+  const Exactness exactness{selected, *roles, selected.cluster == connection.cluster()};
+  if (auto same = exactness.check_names(present, number); !same) return std::unexpected(same.error());
+  auto fitted = fit_objects({selected.databases.front().schema, selected.needed}, present, merges);
+  if (!fitted) return fitted;
+  for (const TablePair& tables : fitted->kept)  // this would refuse without --exact too, so it is the first thing to say
+    if (auto can = sql::Sequence::of(tables.first) ? Result<void>{} : check_refill(tables); !can)
+      return std::unexpected(can.error());
+  const auto is_named = [&](const auto& entry) { return !selected.needed.contains(entry.first); };
+  if (fitted->partitions.empty() && std::ranges::none_of(fitted->fresh.tables, is_named) &&
+      std::ranges::none_of(fitted->fresh.objects(), is_named))
+    fitted->fresh = {};
+  const auto same = exactness.check_objects(*fitted, present, number);
+  return same ? fitted : std::unexpected(same.error());
 }
 
 /// First the objects that the database lacks, because the rows that go into its own tables may refer to them.
@@ -550,19 +558,19 @@ Result<Restored> restore_tables(Connection& connection, Archive& archive, const 
     number.error().hint = "CREATE DATABASE makes it, and --into names another; without --table all of it is restored";
   const auto present =
       number ? sql::SchemaStore{MetaOfDatabase{connection.meta(), *number}.get()}.load() : std::unexpected(number.error());
-  auto fitted =
-      present ? fit_objects({saved.schema, selected.needed}, present->schema, wanted.missing) : std::unexpected(present.error());
+  if (!present) return std::unexpected(present.error());
+  auto fitted = wanted.exact ? fit_exactly(connection, selected, present->schema, *number, wanted.missing)
+                             : fit_objects({saved.schema, selected.needed}, present->schema, wanted.missing);
   if (!fitted) return std::unexpected(fitted.error());
-  if (auto exact = wanted.exact ? make_exact(connection, selected, *fitted, present->schema, *number) : Result<void>{}; !exact)
-    return std::unexpected(exact.error());
   Restored restored{.at = selected.at, .databases = 1};
   for (const auto& [id, table] : saved.schema.tables) restored.tables += selected.needed.contains(id) ? 0 : 1;
   for (const auto& [root, partitions] : fitted->wanted_rows) restored.tables += partitions.size();
   std::vector<TablePair> refilled = fitted->kept;
   std::erase_if(refilled, [](const TablePair& tables) { return sql::Sequence::of(tables.first).has_value(); });
-  for (const TablePair& tables : refilled) {
-    if (auto can = check_refill(tables); !can) return std::unexpected(can.error());
-  }
+  auto referrers = wanted.exact ? referrers_of(saved.schema, selected.whole, present->schema) : std::vector<TablePair>{};
+  for (const auto* const pairs : {&refilled, &referrers})
+    for (const TablePair& tables : *pairs)
+      if (auto can = check_refill(tables); !can) return std::unexpected(can.error());
   const auto roles = fitted->partitions.empty() ? sql::Access{} : read_roles(connection.meta());
   const auto warnings = roles ? map_partition_rights(selected, fitted->partitions, *roles) : std::unexpected(roles.error());
   if (!warnings) return std::unexpected(warnings.error());
@@ -583,12 +591,14 @@ Result<Restored> restore_tables(Connection& connection, Archive& archive, const 
     const auto checked = wanted.exact && publishes ? connection.with_session(*number, check) : Result<void>{};
     return checked ? Result<Restored>{restored} : std::unexpected(checked.error());
   };
-  if (refilled.empty()) return with_parents_checked();
+  if (refilled.empty() && referrers.empty()) return with_parents_checked();
+  std::vector<std::string> new_tables;
+  for (const auto& [id, table] : saved.schema.tables) new_tables.push_back(table.name);
   SizeWatch size{connection, *number, saved.name, size_limit_in(present->schema)};
-  auto added =
-      refill(connection, archive, selected.at,
-             {*number, std::move(refilled), std::move(fitted->wanted_rows),
-              std::bind_front(&PartitionReturn::define, &partitions), std::bind_front(&SizeWatch::add, &size), wanted.exact});
+  auto added = refill(
+      connection, archive, selected.at,
+      {*number, std::move(refilled), std::move(fitted->wanted_rows), std::bind_front(&PartitionReturn::define, &partitions),
+       std::bind_front(&SizeWatch::add, &size), wanted.exact, std::move(referrers), std::move(new_tables)});
   if (!added && publishes)
     connection.note("the tables that did not exist are restored; the same command can be run again with only the others");
   if (!added) return std::unexpected(added.error());
