@@ -391,6 +391,35 @@ def restore_beside(world: World, random: Random) -> None:
     world.cluster.pg_sql(f"DROP DATABASE IF EXISTS {name}")
 
 
+def undo(world: World, random: Random) -> None:
+    """Each attempt has a database of its own, because the answer to any step may be lost."""
+    cluster, name, rows = world.cluster, world.cluster.new_name("undone"), random.randrange(10, 200)
+    with cluster.session() as session:
+        session.run(f"CREATE DATABASE {name}")
+    try:
+        with cluster.session(name) as session:
+            session.run(
+                "CREATE TABLE guests (id serial PRIMARY KEY); CREATE TABLE notes (n int);"
+                " CREATE TABLE seats (n int PRIMARY KEY, guest int REFERENCES guests ON DELETE SET NULL)"
+            )
+            session.run(
+                f"INSERT INTO guests SELECT generate_series(1, {rows}); INSERT INTO seats SELECT id, id FROM guests;"
+                " INSERT INTO notes TABLE guests"
+            )
+        back_up(world, "full", name)
+        with cluster.session(name) as session:
+            session.run("DELETE FROM guests")
+            session.run("DROP TABLE notes")
+        cluster.attempt("ddb-backup", "restore", name, "--database", name, "-t", "guests", "-t", "notes", "--missing", "--exact")
+        found = cluster.pg_sql("SELECT count(*) FROM guests JOIN seats ON guest = id JOIN notes USING (n)", name)
+    except TryAgain:
+        cluster.pg_sql(f"DROP DATABASE IF EXISTS {name} WITH (FORCE)")
+        raise
+    if found != [(rows,)]:
+        raise Fault(f"an exact restore of {rows} guests with their seats and notes has left {found}")
+    cluster.pg_sql(f"DROP DATABASE IF EXISTS {name} WITH (FORCE)")
+
+
 def copy_database(world: World, random: Random) -> None:
     name, lowest = world.cluster.new_name("copy"), world.model.acknowledged()
     with world.cluster.session() as session:
@@ -534,6 +563,7 @@ OPERATIONS = {
     "moment": Operation(restore_moment, "restore an exact moment from the files of follow"),
     "bucket": Operation(take_bucket_away, "let the bucket of auto fail or hang, and restore from it"),
     "beside": Operation(restore_beside, "restore the database into the cluster under another name, and drop it"),
+    "undo": Operation(undo, "empty one table and drop another, and restore both exactly"),
     "copy": Operation(copy_database, "copy the database by TEMPLATE, and drop the copy"),
     "tenants": Operation(limit_tenants, "migrate two new databases at once, and fill one to its size limit"),
     "roles": Operation(change_roles, "create and rename roles in transactions, with tables and policies in another database"),
