@@ -84,6 +84,10 @@ test_expect_success 'references that SET NULL and SET DEFAULT have overwritten r
 		CREATE TABLE d PARTITION OF c (FOREIGN KEY (a) REFERENCES t ON DELETE SET NULL) FOR VALUES IN (1);
 		CREATE TABLE e PARTITION OF c FOR VALUES IN (2); INSERT INTO c VALUES (1, 1), (2, 1)" &&
 	pg "DELETE FROM t" -c "UPDATE e SET a = NULL" && undo && test "$(pg "SELECT * FROM c ORDER BY 1" | xargs)" = "1|1 2|" &&
+	given "CREATE TABLE t (k int PRIMARY KEY); CREATE TABLE c (id serial PRIMARY KEY, a int REFERENCES t ON DELETE SET NULL, n int);
+		INSERT INTO t VALUES (1); INSERT INTO c (a, n) VALUES (1, 1), (1, 2)" &&
+	pg "DELETE FROM t" -c "DELETE FROM c WHERE id = 1" -c "INSERT INTO c VALUES (1, NULL, 9)" -c "ALTER TABLE c RENAME TO d" && undo &&
+	test "$(pg "SELECT * FROM d ORDER BY 1" | xargs)" = "1||9 2|1|2" &&
 	given "CREATE TABLE t (k int PRIMARY KEY); CREATE TABLE c (id serial PRIMARY KEY, a int REFERENCES t ON DELETE SET NULL);
 		INSERT INTO t VALUES (1); INSERT INTO c (a) VALUES (1)" &&
 	ddb-route --database "$database" -c "PRAGMA foreign_keys = ON; DROP TABLE t" && is_undone

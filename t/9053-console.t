@@ -123,7 +123,7 @@ test_expect_success 'work under way: a backup, a feed, a migration, a drain' '
 
 test_expect_success 'the console has found the cluster again, and shows its load and what can be restored' '
 	ddb-backup incr backups && sql "DROP TABLE \"<script>\"" && ddb-backup incr backups && ddb-console --report --backups backups >report &&
-	grep "drop table <b>&lt;script&gt;</b>.*<kbd>ddb-backup restore backups --to [0-9]* -t .&lt;script&gt;.</kbd>" report &&
+	grep "drop table <b>&lt;script&gt;</b>.*<kbd>ddb-backup restore backups --to [0-9]* -t .&lt;script&gt;. --exact</kbd>" report &&
 	test_within 60 shows "class=.line fill. d=.M" && grep "class=.h[1-8]. d=.M" page && test_within 30 shows "3 of 3</b>nodes up" && test_stop console
 '
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <deque>
 #include <ranges>
+#include <set>
 #include <string>
 
 #include "codec/group_key.hpp"
@@ -27,6 +28,8 @@ class NoRows final : public sql::RowSink {
   Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
   Result<void> row(std::span<const sql::ValueView>) override { return {}; }
 };
+
+bool overwrites(sql::KeyAction action) { return action == sql::KeyAction::set_null || action == sql::KeyAction::set_default; }
 
 /// One table's rows of the backup, in a temporary table: by their stored key, with the rowid and a column for each of the table's.
 class SavedRows {
@@ -94,17 +97,10 @@ class SavedRows {
   /// Returns the number of saved rows whose keys belong to rows with other values now.
   Result<uint64_t> count_replaced(sql::Session& session) const {
     const std::string table = "main." + sql::quote_name(present_.name);
-    std::vector<std::string> present{"0"}, saved{"0"};
-    for (const sql::Column& column : saved_.columns) {
-      const sql::Column& now = *present_.find_column(column.name);
-      if (now.generated != sql::Generated::no) continue;
-      present.push_back("t." + sql::quote_name(now.name));
-      saved.push_back(saved_value(now));
-    }
     auto found = session.execute(fmt::format("SELECT 1 FROM {} LIMIT 1", table));
     if (found && found->rows > 0)
-      found = session.execute(fmt::format("SELECT 1 FROM {} s WHERE EXISTS (SELECT 1 FROM {} t WHERE {} AND ({}) IS NOT ({}))",
-                                          name_, table, same_key_text(), fmt::join(present, ", "), fmt::join(saved, ", ")));
+      found = session.execute(fmt::format("SELECT 1 FROM {} s WHERE EXISTS (SELECT 1 FROM {} t WHERE {} AND NOT ({}))", name_,
+                                          table, same_key_text(), same_values_text({})));
     return found ? Result<uint64_t>{found->rows} : std::unexpected(found.error().error);
   }
 
@@ -126,6 +122,7 @@ class SavedRows {
                                                      : "NULL"));
       if (is_set) names.push_back(name), saved.push_back(value);
     }
+    if (has_drawn_keys()) conditions.push_back(same_rest_text());
     if (!is_parent_new)
       conditions.push_back(fmt::format("NOT EXISTS (SELECT 1 FROM main.{} p WHERE {})", sql::quote_name(key.parent->name),
                                        fmt::join(parent, " AND ")));
@@ -176,6 +173,27 @@ class SavedRows {
     return sql::typed_value(present_, column, fmt::format("s.c{}", saved_.position(saved_.find_column(column.name)->id)));
   }
 
+  /// The condition that `t` has the values of `s` in all columns that no foreign key overwrites. Otherwise it may be another row.
+  std::string same_rest_text() const {
+    std::set<std::string> overwritten;
+    for (const auto& key : descriptor_of(present_).foreign_keys)
+      for (const std::string& name : overwrites(key.on_delete) ? key.columns : std::vector<std::string>{})
+        overwritten.insert(sql::to_lower(name));
+    return same_values_text(overwritten);
+  }
+
+  /// The same for all saved columns but these, which are in lower case.
+  std::string same_values_text(const std::set<std::string>& except) const {
+    std::vector<std::string> present{"0"}, saved{"0"};
+    for (const sql::Column& column : saved_.columns) {
+      const sql::Column& now = *present_.find_column(column.name);
+      if (now.generated != sql::Generated::no || except.contains(sql::to_lower(now.name))) continue;
+      present.push_back("t." + sql::quote_name(now.name));
+      saved.push_back(saved_value(now));
+    }
+    return fmt::format("({}) IS ({})", fmt::join(present, ", "), fmt::join(saved, ", "));
+  }
+
   /// The condition that the present row `t` has the key of `s`.
   std::string same_key_text() const {
     if (saved_.primary_key.empty()) return fmt::format("t.{} = s.id", sql::rowid_name(present_));
@@ -198,8 +216,6 @@ class SavedRows {
   uint64_t records_ = 0;
   uint64_t bytes_ = 0;
 };
-
-bool overwrites(sql::KeyAction action) { return action == sql::KeyAction::set_null || action == sql::KeyAction::set_default; }
 
 std::vector<std::string> key_names(const sql::Table& table) {
   std::vector<std::string> names;
@@ -355,12 +371,14 @@ Result<void> check_refill(const TablePair& tables) {
   return {};
 }
 
-std::vector<TablePair> referrers_of(const sql::Schema& named, const sql::Schema& saved, const sql::Schema& present) {
+std::vector<TablePair> referrers_of(const sql::Schema& named, const sql::Schema& saved, const sql::Schema& present,
+                                    bool has_same_ids) {
   std::vector<TablePair> referrers;
   for (const auto& [id, table] : present.tables) {
     const auto has_lost = [&](const auto& key) { return overwrites(key.on_delete) && named.find_table(key.parent) != nullptr; };
     if (std::ranges::none_of(descriptor_of(table).foreign_keys, has_lost) || named.find_table(table.name) != nullptr) continue;
-    if (const sql::Table* const was = saved.find_table(table.name)) referrers.emplace_back(*was, table);
+    const sql::Table* const was = has_same_ids && saved.tables.contains(id) ? &saved.tables.at(id) : saved.find_table(table.name);
+    if (was != nullptr) referrers.emplace_back(*was, table);
   }
   return referrers;
 }

@@ -21,7 +21,9 @@ using TablePair = std::pair<sql::Table, sql::Table>;
 Result<void> check_refill(const TablePair& tables);
 
 /// The other tables that have a key with ON DELETE SET NULL or SET DEFAULT to one of `named`.
-std::vector<TablePair> referrers_of(const sql::Schema& named, const sql::Schema& saved, const sql::Schema& present);
+/// `has_same_ids`: `present` is a later version of `saved`.
+std::vector<TablePair> referrers_of(const sql::Schema& named, const sql::Schema& saved, const sql::Schema& present,
+                                    bool has_same_ids);
 
 struct RefillJob {
   uint64_t database = 0;  // the cluster's number of it

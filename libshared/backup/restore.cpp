@@ -567,7 +567,9 @@ Result<Restored> restore_tables(Connection& connection, Archive& archive, const 
   for (const auto& [root, partitions] : fitted->wanted_rows) restored.tables += partitions.size();
   std::vector<TablePair> refilled = fitted->kept;
   std::erase_if(refilled, [](const TablePair& tables) { return sql::Sequence::of(tables.first).has_value(); });
-  auto referrers = wanted.exact ? referrers_of(saved.schema, selected.whole, present->schema) : std::vector<TablePair>{};
+  const bool has_same_ids = selected.cluster == connection.cluster() && *number == saved.number;
+  auto referrers =
+      wanted.exact ? referrers_of(saved.schema, selected.whole, present->schema, has_same_ids) : std::vector<TablePair>{};
   for (const auto* const pairs : {&refilled, &referrers})
     for (const TablePair& tables : *pairs)
       if (auto can = check_refill(tables); !can) return std::unexpected(can.error());
@@ -592,6 +594,7 @@ Result<Restored> restore_tables(Connection& connection, Archive& archive, const 
     return checked ? Result<Restored>{restored} : std::unexpected(checked.error());
   };
   if (refilled.empty() && referrers.empty()) return with_parents_checked();
+  const bool has_referrers = !referrers.empty();
   std::vector<std::string> new_tables;
   for (const auto& [id, table] : saved.schema.tables) new_tables.push_back(table.name);
   SizeWatch size{connection, *number, saved.name, size_limit_in(present->schema)};
@@ -601,6 +604,8 @@ Result<Restored> restore_tables(Connection& connection, Archive& archive, const 
        std::bind_front(&SizeWatch::add, &size), wanted.exact, std::move(referrers), std::move(new_tables)});
   if (!added && publishes)
     connection.note("the tables that did not exist are restored; the same command can be run again with only the others");
+  if (!added && publishes && has_referrers)
+    connection.note("references to their rows that ON DELETE has overwritten return only if they are dropped and restored again");
   if (!added) return std::unexpected(added.error());
   for (const std::string& warning : *warnings) connection.note(warning);
   restored.added_rows = *added;
