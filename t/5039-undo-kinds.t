@@ -109,7 +109,7 @@ test_expect_success 'J41: it brings no rows of its siblings, and is refused wher
 	pg "DELETE FROM sales WHERE at = 9; DROP TABLE sales_high" -c "INSERT INTO sales (at) VALUES (50)" && ! undo && is_refused "default partition has rows" &&
 	pg "DELETE FROM sales WHERE at = 50; CREATE TABLE sales_mid PARTITION OF sales FOR VALUES FROM (50) TO (60)" && is_refused "would overlap" &&
 	pg "DROP TABLE sales_mid; CREATE TABLE sales_high (n int)" && is_refused "no partition of table sales" &&
-	pg "DROP TABLE sales_high; ALTER TABLE sales RENAME TO sold" && is_refused "without table sales" && pg "ALTER TABLE sold RENAME TO sales" &&
+	pg "DROP TABLE sales_high; ALTER TABLE sales RENAME TO sold" && is_refused "table sales is called sold now" && pg "ALTER TABLE sold RENAME TO sales" &&
 	sh undo.sh && test "$(pg "SELECT note FROM sales ORDER BY 1" | xargs)" = "a c c d e" && learn && state >expected
 '
 
