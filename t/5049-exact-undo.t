@@ -93,6 +93,14 @@ test_expect_success 'references that SET NULL and SET DEFAULT have overwritten r
 	ddb-route --database "$database" -c "PRAGMA foreign_keys = ON; DROP TABLE t" && is_undone
 '
 
+test_expect_success 'also in a table that has lost other rows by a cascade, but not to a newer row' '
+	given "CREATE TABLE t (k int PRIMARY KEY); INSERT INTO t VALUES (1);
+		CREATE TABLE c (id int PRIMARY KEY, a int REFERENCES t ON DELETE CASCADE, b int REFERENCES t ON DELETE SET NULL);
+		INSERT INTO c VALUES (1, 1, 1), (2, NULL, 1)" && pg "DELETE FROM t" && is_undone &&
+	pg "TRUNCATE t, c" -c "INSERT INTO c VALUES (1, NULL, NULL)" && undo truncate &&
+	test "$(pg "SELECT * FROM c ORDER BY 1" | xargs)" = "1|| 2||1"
+'
+
 cat >rows.sql <<'EOF'
 CREATE TYPE mood AS ENUM ('sad', 'glad'); CREATE SEQUENCE q;
 CREATE TABLE t (k int PRIMARY KEY, price int CONSTRAINT halves CHECK (price / 2 > 1), m mood DEFAULT 'sad', n int DEFAULT nextval('q'));

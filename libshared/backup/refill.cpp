@@ -105,8 +105,9 @@ class SavedRows {
   }
 
   /// Gives rows the saved values of a key again, where its ON DELETE SET NULL or SET DEFAULT has overwritten them. Run it before
-  /// the parents return. `is_parent_new`: all its rows were missing. Empty: the saved table lacks a column of the key.
-  std::string reference_text(const sql::ForeignKey& key, bool is_parent_new) const {
+  /// the parents return. `is_parent_new`: all its rows were missing. `was_emptied`: any row may be a newer one with an old key.
+  /// Empty: the saved table lacks a column of the key.
+  std::string reference_text(const sql::ForeignKey& key, bool is_parent_new, bool was_emptied) const {
     std::vector<std::string> names, saved, conditions{same_key_text()}, parent;
     for (size_t i = 0; i < key.child_columns.size(); ++i) {
       const sql::Column& column = key.child->columns[key.child_columns[i]];
@@ -122,7 +123,7 @@ class SavedRows {
                                                      : "NULL"));
       if (is_set) names.push_back(name), saved.push_back(value);
     }
-    if (has_drawn_keys()) conditions.push_back(same_rest_text());
+    if (was_emptied || has_drawn_keys()) conditions.push_back(same_rest_text());
     if (!is_parent_new)
       conditions.push_back(fmt::format("NOT EXISTS (SELECT 1 FROM main.{} p WHERE {})", sql::quote_name(key.parent->name),
                                        fmt::join(parent, " AND ")));
@@ -257,7 +258,7 @@ class Refill {
     if (done) done = run_all({"BEGIN", "PRAGMA defer_foreign_keys = ON"});
     for (auto rows = saved_.begin(); done && rows != saved_.end(); ++rows) done = rows->check_rowids(session_);
     if (done) done = job_.prepare(session_);
-    if (done) done = restore_references();
+    if (done && job_.exact) done = restore_references();
     for (const SavedRows& rows : filled())
       if (done && job_.exact) done = check_replaced(rows);
     if (!done) return std::unexpected(done.error());
@@ -285,14 +286,14 @@ class Refill {
       return std::ranges::any_of(names, [&](const std::string& one) { return sql::same_name(one, name); });
     };
     const auto refilled = filled() | std::views::transform(&SavedRows::table);
-    for (const SavedRows& rows : saved_ | std::views::drop(job_.tables.size())) {
+    for (const SavedRows& rows : saved_) {
       const sql::Table* const table = schema->find_table(rows.table());
       for (const sql::ForeignKey& key : table != nullptr ? sql::foreign_keys(*schema, *table) : std::vector<sql::ForeignKey>{}) {
         const bool is_new = is_among(job_.new_tables, key.parent_name);
         if (!overwrites(key.on_delete) || key.parent == nullptr || key.mismatch ||
             (!is_new && !is_among(refilled, key.parent_name)))
           continue;
-        const std::string text = rows.reference_text(key, is_new);
+        const std::string text = rows.reference_text(key, is_new, is_among(refilled, rows.table()));
         if (auto done = text.empty() ? Result<void>{} : run_all({text}); !done) return done;
       }
     }
