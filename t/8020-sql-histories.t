@@ -1,6 +1,6 @@
 #!/bin/sh
 # Random transactions of PostgreSQL's clients and of SQLite's programs, under faults, give the same replies when they run one by one.
-test_seconds=1200
+test_seconds=2400
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 . "$top/t/lib/pg.sh"

@@ -187,4 +187,6 @@ for which in signal.SIGINT, signal.SIGTERM:
 harness.spawn("check", lambda: (cluster.start(), check())).join()
 harness.stop()
 cluster.stop()
+if harness.interrupted:
+    print(*Path("journal").read_text().splitlines()[-6:], sep="\n", file=sys.stderr)
 sys.exit(harness.faults[0] if harness.faults else harness.interrupted)

@@ -101,6 +101,7 @@ class Recording:
     def _commit_order(self) -> list[int]:
         """A row keeps its writer through later changes, so only the first line with a number counts."""
         events = [json.loads(line) for line in self._cluster.run(*self._feed, "--from", self._start).splitlines()]
+        self._cluster.run(*self._hold)  # a release that fails cannot be repeated while old changes wait
         self._cluster.run(*self._hold, "--hold", 0)
         writers = (event["row"].get("writer") for event in events if event["op"] in ("insert", "update"))
         return list(dict.fromkeys(filter(None, writers)))
