@@ -29,6 +29,10 @@ undo() {
 is_undone() {
 	undo "$@" && state >actual && test_cmp expected actual
 }
+# is_partly_undone PATTERN [EVENT]: the rows return, but for the difference that the pattern names.
+is_partly_undone() {
+	test_expect_code 77 undo "${2-}" 2>err && cat err && grep -q "restored, but .*$1" err
+}
 # is_refused EVENT PATTERN
 is_refused() {
 	state >before && ! undo "$1" 2>err && cat err && grep -q "$2" err && state | test_cmp before -
@@ -52,6 +56,30 @@ test_expect_success 'nor with another sequence, nor a partition without its own 
 	pg "DROP TABLE q" -c "CREATE TABLE q PARTITION OF p FOR VALUES FROM (0) TO (9)" && is_refused "drop table" "q exists"
 '
 
+cat >guarded.sql <<'EOF'
+CREATE TABLE t (k int); CREATE INDEX i ON t (k); CREATE INDEX j ON t (k); ALTER TABLE t ENABLE ROW LEVEL SECURITY;
+CREATE POLICY p ON t USING (k > 0); GRANT SELECT ON t TO maker; CREATE TABLE own (k int); ALTER TABLE own OWNER TO maker;
+EOF
+
+test_expect_success 'no index, policy or grant goes to a namesake, but each goes to the restored table' '
+	given "$(cat guarded.sql)" && pg "DROP INDEX i" -c "DROP POLICY p ON t" -c "DROP OWNED BY maker" -c "DROP TABLE t" -c "CREATE TABLE t (k int)" &&
+	for event in "drop index" "drop trigger" revoke; do is_refused "$event" "table t has been replaced" || return; done &&
+	given "$(cat guarded.sql)" && pg "DROP INDEX i" -c "BEGIN; DROP TABLE t; CREATE TABLE t (k int); COMMIT" &&
+	is_refused "drop index" "table t has been replaced" &&
+	given "$(cat guarded.sql)" && pg "DROP INDEX i" -c "DROP POLICY p ON t" -c "DROP TABLE t" &&
+	undo "drop table" && undo "drop trigger" && is_undone "drop index" &&
+	given "CREATE TABLE t (k int CONSTRAINT c CHECK (k > 0)); CREATE INDEX i ON t (k)" &&
+	pg "DROP INDEX i" -c "ALTER TABLE t DROP CONSTRAINT c" -c "DROP TABLE t" && undo "drop table" && undo "drop check" && is_undone "drop index"
+'
+
+test_expect_success 'nor after a rename, within the same change, or in a new database of that name' '
+	given "$(cat guarded.sql)" && pg "DROP POLICY p ON t" -c "ALTER TABLE t RENAME TO old" -c "CREATE TABLE t (k int)" -c "DROP TABLE old" &&
+	is_refused "drop trigger" "table t has been replaced" &&
+	given "$(cat guarded.sql)" && pg "BEGIN; DROP TABLE t; CREATE TABLE t (k int); COMMIT" && is_refused "drop trigger" "table t has been replaced" &&
+	given "$(cat guarded.sql)" && pg "DROP INDEX i" && psql -Xq "$DDB_PG" -c "DROP DATABASE $database" -c "CREATE DATABASE $database" &&
+	pg "CREATE TABLE t (k int)" && is_refused "drop index" "table t has been replaced"
+'
+
 test_expect_success 'nor for a view or a function' '
 	given "CREATE VIEW v AS SELECT 1 AS n; CREATE FUNCTION f() RETURNS int RETURN 1" && pg "DROP VIEW v" -c "DROP FUNCTION f" &&
 	pg "CREATE VIEW v AS SELECT 2 AS n; CREATE FUNCTION f() RETURNS int RETURN 2" &&
@@ -64,7 +92,9 @@ test_expect_success 'numbers that were drawn again are refused; under another ke
 	pg "DELETE FROM drawn WHERE v = 7" && is_undone truncate && is_undone truncate &&
 	given "CREATE TABLE named (k text PRIMARY KEY, v int); INSERT INTO named VALUES (1, 1), (2, 2)" &&
 	pg "TRUNCATE named" -c "INSERT INTO named VALUES (1, 7)" && undo 2>err && grep "warning: table named has other values for 1" err &&
-	test "$(pg "SELECT v FROM named ORDER BY k" | xargs)" = "7 2"
+	test "$(pg "SELECT v FROM named ORDER BY k" | xargs)" = "7 2" &&
+	given "CREATE EXTENSION citext; CREATE TABLE named (k text PRIMARY KEY, v citext); INSERT INTO named VALUES (1, \$\$a\$\$)" &&
+	pg "TRUNCATE named" -c "INSERT INTO named VALUES (1, \$\$A\$\$)" && undo 2>err && grep "warning: table named has other" err
 '
 
 test_expect_success 'a sequence that was drawn and restarted within one increment returns to its number' '
@@ -86,7 +116,8 @@ test_expect_success 'references that SET NULL and SET DEFAULT have overwritten r
 	pg "DELETE FROM t" -c "UPDATE e SET a = NULL" && undo && test "$(pg "SELECT * FROM c ORDER BY 1" | xargs)" = "1|1 2|" &&
 	given "CREATE TABLE t (k int PRIMARY KEY); CREATE TABLE c (id serial PRIMARY KEY, a int REFERENCES t ON DELETE SET NULL, n int);
 		INSERT INTO t VALUES (1); INSERT INTO c (a, n) VALUES (1, 1), (1, 2)" &&
-	pg "DELETE FROM t" -c "DELETE FROM c WHERE id = 1" -c "INSERT INTO c VALUES (1, NULL, 9)" -c "ALTER TABLE c RENAME TO d" && undo &&
+	pg "DELETE FROM t" -c "DELETE FROM c WHERE id = 1" -c "INSERT INTO c VALUES (1, NULL, 9)" -c "ALTER TABLE c RENAME TO d" &&
+	is_partly_undone "table d lacks its references to t in 1 of" && is_partly_undone "table d lacks its references to t in 1 of" &&
 	test "$(pg "SELECT * FROM d ORDER BY 1" | xargs)" = "1||9 2|1|2" &&
 	given "CREATE TABLE t (k int PRIMARY KEY); CREATE TABLE c (id serial PRIMARY KEY, a int REFERENCES t ON DELETE SET NULL);
 		INSERT INTO t VALUES (1); INSERT INTO c (a) VALUES (1)" &&
@@ -97,8 +128,31 @@ test_expect_success 'also in a table that has lost other rows by a cascade, but 
 	given "CREATE TABLE t (k int PRIMARY KEY); INSERT INTO t VALUES (1);
 		CREATE TABLE c (id int PRIMARY KEY, a int REFERENCES t ON DELETE CASCADE, b int REFERENCES t ON DELETE SET NULL);
 		INSERT INTO c VALUES (1, 1, 1), (2, NULL, 1)" && pg "DELETE FROM t" && is_undone &&
-	pg "TRUNCATE t, c" -c "INSERT INTO c VALUES (1, NULL, NULL)" && undo truncate &&
+	pg "TRUNCATE t, c" -c "INSERT INTO c VALUES (1, NULL, NULL)" && is_partly_undone "table c lacks its references" truncate &&
 	test "$(pg "SELECT * FROM c ORDER BY 1" | xargs)" = "1|| 2||1"
+'
+
+cat >referrer.sql <<'EOF'
+CREATE TABLE t (k int PRIMARY KEY); CREATE TABLE u (k int PRIMARY KEY); INSERT INTO t VALUES (1); INSERT INTO u VALUES (1), (2);
+CREATE TABLE c (id int PRIMARY KEY, a int REFERENCES t ON DELETE SET NULL, b int REFERENCES u ON DELETE SET NULL); INSERT INTO c VALUES (1, 1, 1);
+EOF
+
+test_expect_success 'nor to a row with another reference, to a namesake, to another column, or to a newer parent' '
+	given "$(cat referrer.sql)" && pg "TRUNCATE t, c" -c "INSERT INTO c VALUES (1, NULL, 2)" && is_partly_undone "table c lacks its references" &&
+	test "$(pg "TABLE c")" = "1||2" &&
+	given "$(cat referrer.sql)" && pg "DELETE FROM t" -c "ALTER TABLE c RENAME TO old" \
+		-c "CREATE TABLE c (id int PRIMARY KEY, a int REFERENCES t ON DELETE SET NULL, b int); INSERT INTO c VALUES (1, NULL, 1)" && undo &&
+	test "$(pg "TABLE old" -c "TABLE c" | xargs)" = "1|1|1 1||1" &&
+	given "$(cat referrer.sql)" && pg "DELETE FROM t" -c "ALTER TABLE c RENAME a TO former" -c "ALTER TABLE c ADD a int" &&
+	is_refused truncate "column a of table c is called former now" &&
+	given "$(cat referrer.sql)" && pg "DELETE FROM t" -c "INSERT INTO t VALUES (1)" && is_partly_undone "table c lacks its references to t in 1 of"
+'
+
+test_expect_success 'references return in the siblings of a partition that was emptied with their parents' '
+	given "CREATE TABLE t (k int PRIMARY KEY); INSERT INTO t VALUES (1);
+		CREATE TABLE c (id int PRIMARY KEY, a int REFERENCES t ON DELETE SET NULL) PARTITION BY LIST (id);
+		CREATE TABLE d PARTITION OF c FOR VALUES IN (1); CREATE TABLE e PARTITION OF c FOR VALUES IN (2); INSERT INTO c VALUES (1, 1), (2, 1)" &&
+	pg "BEGIN; DELETE FROM t; TRUNCATE d; COMMIT" && is_undone
 '
 
 cat >rows.sql <<'EOF'

@@ -37,36 +37,6 @@ Result<sql::Access> saved_roles_of(const Selected& selected) {
   return *access ? **access : sql::Access{};
 }
 
-/// The statements that make an object, with its constraints, indexes, sequences, triggers, policies and rights, in no particular order.
-std::multiset<std::string> statements_of(const sql::Schema& schema, const sql::Access& roles, uint64_t id) {
-  const std::vector<std::string> rights = sql::restoring_statements(schema, roles, id);
-  std::multiset<std::string> all{rights.begin(), rights.end()};
-  const std::string name{sql::stored_name_of_object(schema, id)};
-  for (const sql::Trigger* const trigger : sql::triggers_on(schema, name)) all.insert(trigger->sql);
-  if (const auto partition = sql::Partition::find(schema, name)) {
-    const sql::TableDescriptor& root = descriptor_of(*schema.find_table(partition->root));
-    for (const auto& check : root.checks)
-      if (check.partition && check.partition->condition == partition->condition) all.insert(check.sql);
-    for (const auto& key : root.foreign_keys)
-      if (key.condition == partition->condition) all.insert(key.sql);
-  }
-  if (!schema.tables.contains(id)) return all.insert(schema.objects().at(id).sql), all;
-  const sql::Table& table = schema.tables.at(id);
-  all.insert(table.sql);
-  for (const sql::Index& index : table.indexes) all.insert(index.sql);
-  for (const std::string& owned : sql::sequences_of(schema, table))
-    if (const sql::Table* const sequence = schema.find_table(owned); sequence != nullptr && sequence->id != id)
-      all.merge(statements_of(schema, roles, sequence->id));
-  return all;
-}
-
-/// Zero: the schema has nothing of this name.
-uint64_t id_of_name(const sql::Schema& schema, const std::string& name) {
-  const sql::Table* const table = schema.find_table(name);
-  const sql::SchemaObject* const object = schema.find_object(name);
-  return table != nullptr ? table->id : object != nullptr ? object->id : 0;
-}
-
 std::vector<uint64_t> ids_in(const sql::Schema& schema) {
   std::vector<uint64_t> ids;
   for (const auto& [id, table] : schema.tables) ids.push_back(id);
@@ -163,16 +133,8 @@ Result<void> Exactness::check_names(const sql::Schema& present, uint64_t number)
 /// Saved rows go into the columns of the same names, and have labels as texts. So a table may only have gained these since.
 Result<void> Exactness::check_kept(const FittedObjects& fitted, const sql::Schema& present, bool has_same_ids) const {
   const sql::Schema& saved = selected_.whole;
-  for (const auto& [was, is] : fitted.kept) {
-    for (const sql::Column& column : was.columns) {
-      const sql::Column* const same = has_same_ids && was.id == is.id ? is.column(column.id) : nullptr;
-      if (same != nullptr && !sql::same_name(same->name, column.name))
-        return fail(Code::refused,
-                    fmt::format("the restore would not be exact: column {} of table {} is called {} now", column.name, is.name,
-                                same->name),
-                    "give it its former name for the restore, or restore the table beside the present one with --as");
-    }
-  }
+  for (const TablePair& tables : fitted.kept)
+    if (auto same = has_same_ids ? check_column_names(tables) : Result<void>{}; !same) return same;
   for (const auto& [id, type] : selected_.databases.front().schema.types) {
     const sql::SchemaObject* const now = present.find_type(type.name);
     const auto *const was = sql::object_as<sql::EnumDescriptor>(type), *const is = now != nullptr
@@ -200,6 +162,19 @@ Result<void> Exactness::check_objects(const FittedObjects& fitted, const sql::Sc
   const auto returns = [&](uint64_t id) { return returning.tables.contains(id) || returning.objects().contains(id); };
   if (returning.access) returning.access = std::make_shared<const sql::Access>(rights_on(*returning.access, returns));
   return check_roles(returning);
+}
+
+Result<void> check_column_names(const TablePair& tables) {
+  const auto& [was, is] = tables;
+  for (const sql::Column& column : was.columns) {
+    const sql::Column* const same = was.id == is.id ? is.column(column.id) : nullptr;
+    if (same != nullptr && !sql::same_name(same->name, column.name))
+      return fail(
+          Code::refused,
+          fmt::format("the restore would not be exact: column {} of table {} is called {} now", column.name, is.name, same->name),
+          "give it its former name for the restore, or restore the table beside the present one with --as");
+  }
+  return {};
 }
 
 Result<void> check_parents(sql::Session& session, const sql::Schema& restored) {

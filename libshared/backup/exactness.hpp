@@ -5,6 +5,7 @@
 
 #include "backup/connection.hpp"
 #include "backup/objects.hpp"
+#include "backup/refill.hpp"
 #include "backup/selection.hpp"
 
 namespace ddb::backup {
@@ -33,6 +34,9 @@ class Exactness {
   const sql::Access& roles_;
   const bool is_same_cluster_;
 };
+
+/// No column of a table that has stayed may have another name now. Both tables are of one database, so equal ids mean the same.
+Result<void> check_column_names(const TablePair& tables);
 
 /// Call it after the tables of `restored` are there. Their parents may have lost rows meanwhile, which no foreign key could prevent.
 Result<void> check_parents(sql::Session& session, const sql::Schema& restored);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -100,7 +101,7 @@ Result<void> History::compare_ends(const Head& head, const std::set<uint64_t>& d
     if (!was) return std::unexpected(was.error());
     const auto is = end.schema(number);
     if (!is && is.error().code != Code::not_found) return std::unexpected(is.error());
-    is ? add_losses(**was, *is, **earlier_roles, blank, false, losses_) : losses_.push_back(blank);
+    is ? note_losses(**was, *is, **earlier_roles, blank, false) : losses_.push_back(blank);
   }
   return {};
 }
@@ -142,9 +143,19 @@ Result<void> History::follow(const sql::JournalRecord& record) {
     if (!is) return std::unexpected(is.error());
     const Loss blank{
         .before = entry.at.prev(), .after = entry.at, .database = replay_.database_names()[number], .number = number};
-    add_losses(was, **is, **earlier_roles, blank, record.with_rows, losses_);
+    note_losses(was, **is, **earlier_roles, blank, record.with_rows);
   }
   return {};
+}
+
+void History::note_losses(const sql::Schema& was, const sql::Schema& is, const sql::Access& roles, const Loss& blank,
+                          bool with_rows) {
+  const auto known = std::ssize(losses_);
+  add_losses(was, is, roles, blank, with_rows, losses_);
+  Successors& successors = successors_[blank.number];
+  for (const Loss& loss : losses_ | std::views::drop(known)) successors.watch(loss.prerequisites);
+  successors.see(was, roles);
+  successors.see(is, roles);
 }
 
 Result<void> History::note_emptied(const proto::JournalEntry& entry) {
@@ -198,8 +209,10 @@ Result<std::vector<Loss>> History::losses() {
       const auto dropped = last_drops.find({loss.number, name});
       return dropped != last_drops.end() && dropped->second >= loss.after;
     };
-    const auto change = loss.prerequisites.first_change(**last, number->second == loss.number, returns);
-    loss.obstacle = change ? *change : loss.prerequisites.first_change(**last_roles, true).value_or("");
+    auto change = loss.prerequisites.first_change(**last, number->second == loss.number, returns);
+    if (!change) change = loss.prerequisites.first_change(**last_roles, true);
+    if (!change) change = successors_[loss.number].first_namesake(loss.prerequisites, **last, **last_roles);
+    loss.obstacle = change.value_or("");
     loss.merges = loss.kind == Loss::Kind::database || loss.kind == Loss::Kind::rows ||
                   std::ranges::any_of(loss.restore, [&](const std::string& name) {
                     return (*last)->find_table(name) != nullptr || (*last)->find_object(name) != nullptr;

@@ -9,6 +9,7 @@
 
 #include "backup/losses.hpp"
 #include "backup/replay.hpp"
+#include "backup/successors.hpp"
 
 namespace ddb::backup {
 
@@ -27,6 +28,8 @@ class History {
   Result<std::vector<Loss>> losses();
 
  private:
+  /// As add_losses(), for losses_.
+  void note_losses(const sql::Schema& was, const sql::Schema& is, const sql::Access& roles, const Loss& blank, bool with_rows);
   Result<void> follow(const sql::JournalRecord& record);
   Result<void> compare_ends(const Head& head, const std::set<uint64_t>& databases);
   Result<void> note_emptied(const proto::JournalEntry& entry);
@@ -41,6 +44,7 @@ class History {
   std::map<uint64_t, Timestamp> closed_;     // when DROP DATABASE took its first step
   std::vector<RestorableSpan> spans_;
   std::vector<Loss> losses_;
+  std::map<uint64_t, Successors> successors_;  // by the number of their database
 };
 
 }  // namespace ddb::backup

@@ -6,6 +6,7 @@
 #include <variant>
 #include <vector>
 
+#include "sql/access/listing.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/lexer.hpp"
@@ -43,9 +44,38 @@ bool is_same_trigger(const sql::Trigger& one, const sql::Trigger& other) {
   return a.function && b.function && a.relation == b.relation && one.identity.name == other.identity.name;
 }
 
+std::multiset<std::string> statements_of(const sql::Schema& schema, const sql::Access& roles, uint64_t id) {
+  const std::vector<std::string> rights = sql::restoring_statements(schema, roles, id);
+  std::multiset<std::string> all{rights.begin(), rights.end()};
+  const std::string name{sql::stored_name_of_object(schema, id)};
+  for (const sql::Trigger* const trigger : sql::triggers_on(schema, name)) all.insert(trigger->sql);
+  if (const auto partition = sql::Partition::find(schema, name)) {
+    const sql::TableDescriptor& root = descriptor_of(*schema.find_table(partition->root));
+    for (const auto& check : root.checks)
+      if (check.partition && check.partition->condition == partition->condition) all.insert(check.sql);
+    for (const auto& key : root.foreign_keys)
+      if (key.condition == partition->condition) all.insert(key.sql);
+  }
+  if (!schema.tables.contains(id)) return all.insert(schema.objects().at(id).sql), all;
+  const sql::Table& table = schema.tables.at(id);
+  all.insert(table.sql);
+  for (const sql::Index& index : table.indexes) all.insert(index.sql);
+  for (const std::string& owned : sql::sequences_of(schema, table))
+    if (const sql::Table* const sequence = schema.find_table(owned); sequence != nullptr && sequence->id != id)
+      all.merge(statements_of(schema, roles, sequence->id));
+  return all;
+}
+
+uint64_t id_of_name(const sql::Schema& schema, const std::string& name) {
+  const sql::Table* const table = schema.find_table(name);
+  const sql::SchemaObject* const object = schema.find_object(name);
+  return table != nullptr ? table->id : object != nullptr ? object->id : 0;
+}
+
 Prerequisites::Object& Prerequisites::add(const sql::Schema& saved, uint64_t id, const std::set<sql::PossibleName>& names) {
   const Object blank{std::string{sql::stored_name_of_object(saved, id)}, sql::describe_object(saved, id)};
   Object& object = objects_.try_emplace(id, blank).first->second;
+  object.is_relation = saved.tables.contains(id) || saved.views.contains(id);
   if (saved.types.contains(id)) object.meaning = meaning_of(saved.types.at(id));
   if (!saved.tables.contains(id)) return object;
   const sql::Table& table = saved.tables.at(id);
@@ -98,6 +128,13 @@ void Prerequisites::add_roles_of(const sql::Access& saved, const sql::Access& ri
   for (const sql::Grant& grant : rights.grants) add_role(saved, grant.role);
   for (const sql::Revocation& revocation : rights.revocations) add_role(saved, revocation.role);
   for (const sql::DefaultGrant& grant : rights.defaults) add_role(saved, grant.maker), add_role(saved, grant.role);
+}
+
+std::map<uint64_t, std::string> Prerequisites::relations() const {
+  std::map<uint64_t, std::string> names;
+  for (const auto& [id, object] : objects_)
+    if (object.is_relation) names[id] = object.name;
+  return names;
 }
 
 std::optional<std::string> Prerequisites::first_change(const sql::Access& present, bool has_same_ids) const {

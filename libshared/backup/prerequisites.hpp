@@ -18,6 +18,12 @@ namespace ddb::backup {
 /// True if both are one trigger to PostgreSQL's clients. It is stored once for each of its events.
 bool is_same_trigger(const sql::Trigger& one, const sql::Trigger& other);
 
+/// The statements that make an object, with its constraints, indexes, sequences, triggers, policies and rights, in no particular order.
+std::multiset<std::string> statements_of(const sql::Schema& schema, const sql::Access& roles, uint64_t id);
+
+/// Zero: the schema has nothing of this name.
+uint64_t id_of_name(const sql::Schema& schema, const std::string& name);
+
 /// It does not refer to the schemas that it is given.
 class Prerequisites {
  public:
@@ -38,6 +44,9 @@ class Prerequisites {
   /// Adds all roles that `rights` are for.
   void add_roles_of(const sql::Access& saved, const sql::Access& rights);
 
+  /// The stored names of the tables, views and sequences among them, by their ids.
+  std::map<uint64_t, std::string> relations() const;
+
   /// Says whether the object of this stored name is about to be restored.
   using Returns = std::function<bool(const std::string& name)>;
   /// Returns the first change in words; nullopt: all is as it was. `has_same_ids`: `present` is a later version of the saved schema.
@@ -55,6 +64,7 @@ class Prerequisites {
     std::string described;                 // such as "table item"
     std::map<uint32_t, Column> columns{};  // by their ids
     std::string meaning{};                 // of a type or a function: what its users have copied; empty: nothing
+    bool is_relation = false;
   };
 
   Object& add(const sql::Schema& saved, uint64_t id, const std::set<sql::PossibleName>& names);

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 #include <deque>
+#include <map>
+#include <optional>
 #include <ranges>
 #include <set>
 #include <string>
@@ -30,6 +32,11 @@ class NoRows final : public sql::RowSink {
 };
 
 bool overwrites(sql::KeyAction action) { return action == sql::KeyAction::set_null || action == sql::KeyAction::set_default; }
+
+/// `action` is one that overwrites.
+std::string value_set_by(sql::KeyAction action, const sql::Column& column) {
+  return action == sql::KeyAction::set_default && !column.default_sql.empty() ? column.default_sql : "NULL";
+}
 
 /// One table's rows of the backup, in a temporary table: by their stored key, with the rowid and a column for each of the table's.
 class SavedRows {
@@ -104,37 +111,44 @@ class SavedRows {
     return found ? Result<uint64_t>{found->rows} : std::unexpected(found.error().error);
   }
 
-  /// Gives rows the saved values of a key again, where its ON DELETE SET NULL or SET DEFAULT has overwritten them. Run it before
-  /// the parents return. `is_parent_new`: all its rows were missing. `was_emptied`: any row may be a newer one with an old key.
-  /// Empty: the saved table lacks a column of the key.
-  std::string reference_text(const sql::ForeignKey& key, bool is_parent_new, bool was_emptied) const {
+  /// Statements for the values of a key that its ON DELETE SET NULL or SET DEFAULT has overwritten.
+  struct References {
+    std::string restore;
+    std::string list_rest;  // then, the rows that still lack them
+  };
+
+  /// Run them before the parents return. `is_parent_new`: all its rows were missing. `was_emptied`: any row may be a newer one with
+  /// an old key. nullopt: the saved table lacks a column of the key.
+  std::optional<References> references(const sql::ForeignKey& key, bool is_parent_new, bool was_emptied) const {
     std::vector<std::string> names, saved, conditions{same_key_text()}, parent;
     for (size_t i = 0; i < key.child_columns.size(); ++i) {
       const sql::Column& column = key.child->columns[key.child_columns[i]];
-      if (saved_.find_column(column.name) == nullptr) return {};
+      if (saved_.find_column(column.name) == nullptr) return std::nullopt;
       const std::string name = sql::quote_name(column.name), value = saved_value(column);
       parent.push_back(
           fmt::format("p.{}{} = {}", sql::quote_name(key.parent->columns[key.parent_columns[i]].name), key.collate(i), value));
       const bool is_set = key.set_on_delete.empty() || std::ranges::count(key.set_on_delete, key.child_columns[i]) > 0;
-      const bool has_default = key.on_delete == sql::KeyAction::set_default && !column.default_sql.empty();
-      conditions.push_back(fmt::format("{} IS NOT NULL AND t.{} IS ({})", value, name,
-                                       !is_set       ? value
-                                       : has_default ? column.default_sql
-                                                     : "NULL"));
+      conditions.push_back(
+          fmt::format("{} IS NOT NULL AND t.{} IS ({})", value, name, is_set ? value_set_by(key.on_delete, column) : value));
       if (is_set) names.push_back(name), saved.push_back(value);
     }
-    if (was_emptied || has_drawn_keys()) conditions.push_back(same_rest_text());
-    if (!is_parent_new)
-      conditions.push_back(fmt::format("NOT EXISTS (SELECT 1 FROM main.{} p WHERE {})", sql::quote_name(key.parent->name),
-                                       fmt::join(parent, " AND ")));
     if (!key.condition.empty()) {  // its names must not mean the columns of `s`
       std::vector<std::string> row;
       for (const sql::Column& column : key.child->columns)
         row.push_back(fmt::format("t.{0} AS {0}", sql::quote_name(column.name)));
       conditions.push_back(fmt::format("(SELECT {} FROM (SELECT {}))", key.condition, fmt::join(row, ", ")));
     }
-    return fmt::format("UPDATE OR ABORT main.{} AS t SET ({}) = ({}) FROM {} s WHERE {}", sql::quote_name(present_.name),
-                       fmt::join(names, ", "), fmt::join(saved, ", "), name_, fmt::join(conditions, " AND "));
+    const std::string table = sql::quote_name(present_.name), overwritten = fmt::format("{}", fmt::join(conditions, " AND "));
+    References texts;
+    texts.restore = fmt::format("UPDATE OR ABORT main.{} AS t SET ({}) = ({}) FROM {} s WHERE {}", table, fmt::join(names, ", "),
+                                fmt::join(saved, ", "), name_, overwritten);
+    if (was_emptied || has_drawn_keys()) texts.restore += " AND " + same_rest_text();
+    if (!is_parent_new)
+      texts.restore += fmt::format(" AND NOT EXISTS (SELECT 1 FROM main.{} p WHERE {})", sql::quote_name(key.parent->name),
+                                   fmt::join(parent, " AND "));
+    texts.list_rest = fmt::format("SELECT 1 FROM {} s, main.{} t WHERE {} AND (t.{}) IS NOT ({})", name_, table, overwritten,
+                                  fmt::join(names, ", t."), fmt::join(saved, ", "));
+    return texts;
   }
 
   /// A number that was drawn again says nothing about the row that has it. Any other key stands for the same thing as before.
@@ -174,22 +188,31 @@ class SavedRows {
     return sql::typed_value(present_, column, fmt::format("s.c{}", saved_.position(saved_.find_column(column.name)->id)));
   }
 
-  /// The condition that `t` has the values of `s` in all columns that no foreign key overwrites. Otherwise it may be another row.
+  /// The condition that `t` has the values of `s`, or those that a foreign key puts in their place. Otherwise it may be another row.
   std::string same_rest_text() const {
-    std::set<std::string> overwritten;
+    std::map<std::string, std::vector<std::string>> allowed;
     for (const auto& key : descriptor_of(present_).foreign_keys)
       for (const std::string& name : overwrites(key.on_delete) ? key.columns : std::vector<std::string>{})
-        overwritten.insert(sql::to_lower(name));
-    return same_values_text(overwritten);
+        allowed[sql::to_lower(name)].push_back(value_set_by(key.on_delete, *present_.find_column(name)));
+    std::set<std::string> overwritten;
+    std::string text;
+    for (auto& [name, values] : allowed) {
+      if (saved_.find_column(name) == nullptr) continue;
+      overwritten.insert(name);
+      values.push_back(saved_value(*present_.find_column(name)));
+      const std::string test = fmt::format("t.{} IS (", sql::quote_name(name));
+      text += fmt::format(" AND ({}{}))", test, fmt::join(values, ") OR " + test));
+    }
+    return same_values_text(overwritten) + text;
   }
 
-  /// The same for all saved columns but these, which are in lower case.
+  /// The condition that `t` has the values of `s` in all saved columns but these, which are in lower case.
   std::string same_values_text(const std::set<std::string>& except) const {
     std::vector<std::string> present{"0"}, saved{"0"};
     for (const sql::Column& column : saved_.columns) {
       const sql::Column& now = *present_.find_column(column.name);
       if (now.generated != sql::Generated::no || except.contains(sql::to_lower(now.name))) continue;
-      present.push_back("t." + sql::quote_name(now.name));
+      present.push_back("t." + sql::quote_name(now.name) + " COLLATE BINARY");
       saved.push_back(saved_value(now));
     }
     return fmt::format("({}) IS ({})", fmt::join(present, ", "), fmt::join(saved, ", "));
@@ -251,21 +274,20 @@ class Refill {
         });
   }
 
-  Result<uint64_t> insert() {
+  Result<Refilled> insert() {
     if (auto set = session_.mind(true, false); !set) return std::unexpected(set.error());
-    auto done = Result<void>{};
-    for (auto rows = saved_.begin(); done && rows != saved_.end(); ++rows) done = run_all(rows->selection_texts());
-    if (done) done = run_all({"BEGIN", "PRAGMA defer_foreign_keys = ON"});
+    auto done = run_all({"BEGIN", "PRAGMA defer_foreign_keys = ON"});
     for (auto rows = saved_.begin(); done && rows != saved_.end(); ++rows) done = rows->check_rowids(session_);
     if (done) done = job_.prepare(session_);
-    if (done && job_.exact) done = restore_references();
+    if (done && job_.exact) done = restore_references();  // in all partitions, so before the rows of some are selected
+    for (auto rows = saved_.begin(); done && rows != saved_.end(); ++rows) done = run_all(rows->selection_texts());
     for (const SavedRows& rows : filled())
       if (done && job_.exact) done = check_replaced(rows);
     if (!done) return std::unexpected(done.error());
     uint64_t count = 0, bytes = 0;
     for (const SavedRows& rows : filled()) {
       const auto changes = run(rows.insert_text());
-      if (!changes) return changes;
+      if (!changes) return std::unexpected(changes.error());
       count += *changes;
       bytes += *changes * rows.mean_bytes();
     }
@@ -274,7 +296,7 @@ class Refill {
     add_rebuilds(statements);
     statements.emplace_back("COMMIT");
     done = run_all(statements);
-    return done ? Result<uint64_t>{count} : std::unexpected(done.error());
+    return done ? Result<Refilled>{{count, lacks_}} : std::unexpected(done.error());
   }
 
   const std::vector<std::string>& warnings() const { return warnings_; }
@@ -293,10 +315,19 @@ class Refill {
         if (!overwrites(key.on_delete) || key.parent == nullptr || key.mismatch ||
             (!is_new && !is_among(refilled, key.parent_name)))
           continue;
-        const std::string text = rows.reference_text(key, is_new, is_among(refilled, rows.table()));
-        if (auto done = text.empty() ? Result<void>{} : run_all({text}); !done) return done;
+        const auto texts = rows.references(key, is_new, is_among(refilled, rows.table()));
+        if (auto done = texts ? restore_references(*texts, key) : Result<void>{}; !done) return done;
       }
     }
+    return {};
+  }
+
+  Result<void> restore_references(const SavedRows::References& texts, const sql::ForeignKey& key) {
+    const std::string what = fmt::format("table {} lacks its references to {}", key.child->name, key.parent_name);
+    if (auto done = run_all({texts.restore}); !done) return done;
+    const auto rest = session_.execute(texts.list_rest);
+    if (!rest) return std::unexpected(rest.error().error);
+    if (rest->rows > 0) lacks_.push_back(fmt::format("{} in {} of its rows", what, rest->rows));
     return {};
   }
 
@@ -348,6 +379,7 @@ class Refill {
   const RefillJob& job_;
   std::deque<SavedRows> saved_;
   std::vector<std::string> warnings_;
+  std::vector<std::string> lacks_;
 };
 
 }  // namespace
@@ -379,13 +411,14 @@ std::vector<TablePair> referrers_of(const sql::Schema& named, const sql::Schema&
     const auto has_lost = [&](const auto& key) { return overwrites(key.on_delete) && named.find_table(key.parent) != nullptr; };
     if (std::ranges::none_of(descriptor_of(table).foreign_keys, has_lost) || named.find_table(table.name) != nullptr) continue;
     const sql::Table* const was = has_same_ids && saved.tables.contains(id) ? &saved.tables.at(id) : saved.find_table(table.name);
-    if (was != nullptr) referrers.emplace_back(*was, table);
+    const bool is_namesake = was != nullptr && has_same_ids && was->id != id && present.tables.contains(was->id);
+    if (was != nullptr && !is_namesake) referrers.emplace_back(*was, table);
   }
   return referrers;
 }
 
-Result<uint64_t> refill(Connection& connection, Archive& archive, Timestamp at, const RefillJob& job) {
-  Result<uint64_t> count;
+Result<Refilled> refill(Connection& connection, Archive& archive, Timestamp at, const RefillJob& job) {
+  Result<Refilled> refilled;
   // The key of a strict client has not advanced its sequence, and must not do so now.
   const bool is_strict = std::ranges::any_of(job.tables, [](const TablePair& tables) {
     return sql::has_key_sequence(tables.second) && sql::key_sequence_of(tables.second).is_strict;
@@ -393,13 +426,13 @@ Result<uint64_t> refill(Connection& connection, Archive& archive, Timestamp at, 
   const auto work = [&](sql::Session& session) {
     Refill refill{session, job};
     auto read = refill.read(archive, at, [&] { connection.sleep({}); });
-    if (read) count = refill.insert();
-    if (read && count)
+    if (read) refilled = refill.insert();
+    if (read && refilled)
       for (const std::string& warning : refill.warnings()) connection.note(warning);
     return read;
   };
   const auto done = connection.with_session(job.database, work, is_strict);
-  return done ? count : std::unexpected(done.error());
+  return done ? refilled : std::unexpected(done.error());
 }
 
 }  // namespace ddb::backup

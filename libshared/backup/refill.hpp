@@ -40,9 +40,14 @@ struct RefillJob {
   std::vector<std::string> new_tables{};  // that the same restore has just created
 };
 
-/// Inserts, in one transaction, each row of the moment `at` whose key its table does not have; returns their number. No other row changes
+struct Refilled {
+  uint64_t rows = 0;
+  std::vector<std::string> lacks{};  // of an exact job: the references that have not returned, in words
+};
+
+/// Inserts, in one transaction, each row of the moment `at` whose key its table does not have. No other row changes
 /// but those of referrers, and no trigger fires. The rows wait in temporary tables.
 /// Errors: those of the archive and of the cluster; those of constraints.
-Result<uint64_t> refill(Connection& connection, Archive& archive, Timestamp at, const RefillJob& job);
+Result<Refilled> refill(Connection& connection, Archive& archive, Timestamp at, const RefillJob& job);
 
 }  // namespace ddb::backup

@@ -570,6 +570,8 @@ Result<Restored> restore_tables(Connection& connection, Archive& archive, const 
   const bool has_same_ids = selected.cluster == connection.cluster() && *number == saved.number;
   auto referrers =
       wanted.exact ? referrers_of(saved.schema, selected.whole, present->schema, has_same_ids) : std::vector<TablePair>{};
+  for (const TablePair& tables : referrers)
+    if (auto same = has_same_ids ? check_column_names(tables) : Result<void>{}; !same) return std::unexpected(same.error());
   for (const auto* const pairs : {&refilled, &referrers})
     for (const TablePair& tables : *pairs)
       if (auto can = check_refill(tables); !can) return std::unexpected(can.error());
@@ -608,8 +610,11 @@ Result<Restored> restore_tables(Connection& connection, Archive& archive, const 
     connection.note("references to their rows that ON DELETE has overwritten return only if they are dropped and restored again");
   if (!added) return std::unexpected(added.error());
   for (const std::string& warning : *warnings) connection.note(warning);
-  restored.added_rows = *added;
-  return with_parents_checked();
+  restored.added_rows = added->rows;
+  if (added->lacks.empty()) return with_parents_checked();
+  if (const auto checked = with_parents_checked(); !checked) connection.note(to_string(checked.error()));
+  return fail(Code::refused, "the missing rows are restored, but " + brief_list(added->lacks, ", and "),
+              "restore that table beside the present one with --as, and choose its rows by hand");
 }
 
 void note_expiry_rules(const Connection& connection, const Selected& selected) {
