@@ -77,7 +77,17 @@ test_expect_success 'nor after a rename, within the same change, or in a new dat
 	is_refused "drop trigger" "table t has been replaced" &&
 	given "$(cat guarded.sql)" && pg "BEGIN; DROP TABLE t; CREATE TABLE t (k int); COMMIT" && is_refused "drop trigger" "table t has been replaced" &&
 	given "$(cat guarded.sql)" && pg "DROP INDEX i" && psql -Xq "$DDB_PG" -c "DROP DATABASE $database" -c "CREATE DATABASE $database" &&
-	pg "CREATE TABLE t (k int)" && is_refused "drop index" "table t has been replaced"
+	pg "CREATE TABLE t (k int)" && is_refused "drop index" "table t has been replaced" &&
+	given "$(cat guarded.sql)" && pg "DROP POLICY p ON t" -c "ALTER TABLE t RENAME TO old" -c "DROP TABLE old" -c "CREATE TABLE t (k int)" -c "DROP TABLE t" &&
+	is_refused "drop trigger" "t has been renamed to old"
+'
+
+test_expect_success 'a table of a restored database is no namesake, nor does one matter that a policy only reads' '
+	given "CREATE TABLE t (k int CONSTRAINT c CHECK (k > 0)); CREATE INDEX i ON t (k); GRANT SELECT ON t TO clerk" &&
+	pg "DROP INDEX i" -c "ALTER TABLE t DROP CONSTRAINT c" -c "REVOKE SELECT ON t FROM clerk" && psql -Xq "$DDB_PG" -c "DROP DATABASE $database" &&
+	undo "drop database" && undo "drop check" && undo "drop index" && pg "GRANT SELECT ON t TO clerk" && state | test_cmp expected - &&
+	given "CREATE TABLE t (k int); CREATE TABLE u (k int, v int); CREATE POLICY p ON t USING (k IN (SELECT k FROM u))" &&
+	pg "DROP POLICY p ON t" -c "ALTER TABLE u ALTER v TYPE text" && undo "drop trigger" && test "$(pg "SELECT policyname FROM pg_policies")" = p
 '
 
 test_expect_success 'nor for a view or a function' '
@@ -128,7 +138,7 @@ test_expect_success 'also in a table that has lost other rows by a cascade, but 
 	given "CREATE TABLE t (k int PRIMARY KEY); INSERT INTO t VALUES (1);
 		CREATE TABLE c (id int PRIMARY KEY, a int REFERENCES t ON DELETE CASCADE, b int REFERENCES t ON DELETE SET NULL);
 		INSERT INTO c VALUES (1, 1, 1), (2, NULL, 1)" && pg "DELETE FROM t" && is_undone &&
-	pg "TRUNCATE t, c" -c "INSERT INTO c VALUES (1, NULL, NULL)" && is_partly_undone "table c lacks its references" truncate &&
+	pg "TRUNCATE t, c" -c "INSERT INTO c VALUES (1, NULL, NULL)" && undo truncate 2>err && grep "warning: table c has other" err &&
 	test "$(pg "SELECT * FROM c ORDER BY 1" | xargs)" = "1|| 2||1"
 '
 
@@ -138,7 +148,7 @@ CREATE TABLE c (id int PRIMARY KEY, a int REFERENCES t ON DELETE SET NULL, b int
 EOF
 
 test_expect_success 'nor to a row with another reference, to a namesake, to another column, or to a newer parent' '
-	given "$(cat referrer.sql)" && pg "TRUNCATE t, c" -c "INSERT INTO c VALUES (1, NULL, 2)" && is_partly_undone "table c lacks its references" &&
+	given "$(cat referrer.sql)" && pg "TRUNCATE t, c" -c "INSERT INTO c VALUES (1, NULL, 2)" && undo 2>err && grep "warning: table c has other" err &&
 	test "$(pg "TABLE c")" = "1||2" &&
 	given "$(cat referrer.sql)" && pg "DELETE FROM t" -c "ALTER TABLE c RENAME TO old" \
 		-c "CREATE TABLE c (id int PRIMARY KEY, a int REFERENCES t ON DELETE SET NULL, b int); INSERT INTO c VALUES (1, NULL, 1)" && undo &&
@@ -153,6 +163,18 @@ test_expect_success 'references return in the siblings of a partition that was e
 		CREATE TABLE c (id int PRIMARY KEY, a int REFERENCES t ON DELETE SET NULL) PARTITION BY LIST (id);
 		CREATE TABLE d PARTITION OF c FOR VALUES IN (1); CREATE TABLE e PARTITION OF c FOR VALUES IN (2); INSERT INTO c VALUES (1, 1), (2, 1)" &&
 	pg "BEGIN; DELETE FROM t; TRUNCATE d; COMMIT" && is_undone
+'
+
+test_expect_success 'but not those to a partition that does not return; and in both of two keys that share a column' '
+	given "CREATE TABLE c (id int PRIMARY KEY, boss int REFERENCES c ON DELETE SET NULL) PARTITION BY RANGE (id);
+		CREATE TABLE d PARTITION OF c FOR VALUES FROM (1) TO (10); CREATE TABLE e PARTITION OF c FOR VALUES FROM (10) TO (20);
+		INSERT INTO c VALUES (1, NULL), (10, NULL), (11, 10), (12, 1)" &&
+	at=$(ddb-oracle time --no-header --tsv | cut -f 1) && pg "DELETE FROM c WHERE id IN (1, 10)" && ddb-backup incr --rate 0 saved &&
+	ddb-backup restore saved --to "$at" --database "$database" -t d --missing --exact && test "$(pg "TABLE c ORDER BY 1" | xargs)" = "1| 11| 12|1" &&
+	given "CREATE TABLE t (x int, k int, PRIMARY KEY (x, k)); CREATE TABLE u (x int, k int, PRIMARY KEY (x, k));
+		INSERT INTO t VALUES (1, 2); INSERT INTO u VALUES (1, 3); CREATE TABLE c (id int PRIMARY KEY, x int, a int, b int,
+		FOREIGN KEY (x, a) REFERENCES t ON DELETE SET NULL, FOREIGN KEY (x, b) REFERENCES u ON DELETE SET NULL (b)); INSERT INTO c VALUES (1, 1, 2, 3)" &&
+	pg "BEGIN; DELETE FROM u; DELETE FROM t; COMMIT" && is_undone
 '
 
 cat >rows.sql <<'EOF'

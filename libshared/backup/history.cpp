@@ -102,6 +102,7 @@ Result<void> History::compare_ends(const Head& head, const std::set<uint64_t>& d
     const auto is = end.schema(number);
     if (!is && is.error().code != Code::not_found) return std::unexpected(is.error());
     is ? note_losses(**was, *is, **earlier_roles, blank, false) : losses_.push_back(blank);
+    if (auto noted = is ? Result<void>{} : note_closing(number); !noted) return noted;
   }
   return {};
 }
@@ -122,7 +123,10 @@ Result<void> History::follow(const sql::JournalRecord& record) {
   std::map<uint64_t, sql::Schema> before;
   for (const env::MetaOp& op : entry.ops) {
     const uint64_t number = proto::database_of_meta_key(op.key);
-    if (!op.value && proto::key_in_database(op.key) == proto::schema_head_key) closed_[number] = entry.at;
+    if (!op.value && proto::key_in_database(op.key) == proto::schema_head_key) {
+      closed_[number] = entry.at;
+      if (auto noted = note_closing(number); !noted) return noted;
+    }
     if (!op.end.empty() && number != 0 && proto::key_in_database(op.key) == op.key) {
       const Timestamp at = closed_.try_emplace(number, entry.at).first->second;
       losses_.push_back({.kind = Loss::Kind::database,
@@ -154,8 +158,18 @@ void History::note_losses(const sql::Schema& was, const sql::Schema& is, const s
   add_losses(was, is, roles, blank, with_rows, losses_);
   Successors& successors = successors_[blank.number];
   for (const Loss& loss : losses_ | std::views::drop(known)) successors.watch(loss.prerequisites);
-  successors.see(was, roles);
-  successors.see(is, roles);
+  successors.see(was, is, roles);
+  for (const uint64_t earlier : dropped_[blank.database]) successors_[earlier].see(was, is, roles);
+}
+
+Result<void> History::note_closing(uint64_t database) {
+  if (!successors_.contains(database)) return {};
+  const auto earlier_roles = roles();
+  const auto was = earlier_roles ? schema(database) : std::unexpected(earlier_roles.error());
+  if (!was) return std::unexpected(was.error());
+  successors_[database].see(**was, {}, **earlier_roles);
+  dropped_[replay_.database_names()[database]].push_back(database);
+  return {};
 }
 
 Result<void> History::note_emptied(const proto::JournalEntry& entry) {

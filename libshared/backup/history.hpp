@@ -30,6 +30,8 @@ class History {
  private:
   /// As add_losses(), for losses_.
   void note_losses(const sql::Schema& was, const sql::Schema& is, const sql::Access& roles, const Loss& blank, bool with_rows);
+  /// Call it before replay_ loses the database's schema.
+  Result<void> note_closing(uint64_t database);
   Result<void> follow(const sql::JournalRecord& record);
   Result<void> compare_ends(const Head& head, const std::set<uint64_t>& databases);
   Result<void> note_emptied(const proto::JournalEntry& entry);
@@ -44,7 +46,8 @@ class History {
   std::map<uint64_t, Timestamp> closed_;     // when DROP DATABASE took its first step
   std::vector<RestorableSpan> spans_;
   std::vector<Loss> losses_;
-  std::map<uint64_t, Successors> successors_;  // by the number of their database
+  std::map<uint64_t, Successors> successors_;             // by the number of their database
+  std::map<std::string, std::vector<uint64_t>> dropped_;  // those of these numbers that are gone, by their last names
 };
 
 }  // namespace ddb::backup

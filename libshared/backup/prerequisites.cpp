@@ -75,7 +75,6 @@ uint64_t id_of_name(const sql::Schema& schema, const std::string& name) {
 Prerequisites::Object& Prerequisites::add(const sql::Schema& saved, uint64_t id, const std::set<sql::PossibleName>& names) {
   const Object blank{std::string{sql::stored_name_of_object(saved, id)}, sql::describe_object(saved, id)};
   Object& object = objects_.try_emplace(id, blank).first->second;
-  object.is_relation = saved.tables.contains(id) || saved.views.contains(id);
   if (saved.types.contains(id)) object.meaning = meaning_of(saved.types.at(id));
   if (!saved.tables.contains(id)) return object;
   const sql::Table& table = saved.tables.at(id);
@@ -91,8 +90,8 @@ Prerequisites::Object& Prerequisites::add(const sql::Schema& saved, uint64_t id,
 }
 
 void Prerequisites::add(const sql::Schema& saved, const std::string& name, std::string_view text) {
-  if (const sql::Table* const table = saved.find_table(name)) add(saved, table->id, sql::possible_names(text));
-  else if (const sql::SchemaObject* const object = saved.find_object(name)) add(saved, object->id, {});
+  if (const uint64_t id = id_of_name(saved, name); id != 0)
+    add(saved, id, sql::possible_names(text)).is_target = saved.tables.contains(id) || saved.views.contains(id);
 }
 
 void Prerequisites::add_called_by(const sql::Schema& saved, std::string_view text) {
@@ -130,10 +129,10 @@ void Prerequisites::add_roles_of(const sql::Access& saved, const sql::Access& ri
   for (const sql::DefaultGrant& grant : rights.defaults) add_role(saved, grant.maker), add_role(saved, grant.role);
 }
 
-std::map<uint64_t, std::string> Prerequisites::relations() const {
+std::map<uint64_t, std::string> Prerequisites::targets() const {
   std::map<uint64_t, std::string> names;
   for (const auto& [id, object] : objects_)
-    if (object.is_relation) names[id] = object.name;
+    if (object.is_target) names[id] = object.name;
   return names;
 }
 

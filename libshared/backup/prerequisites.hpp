@@ -44,8 +44,8 @@ class Prerequisites {
   /// Adds all roles that `rights` are for.
   void add_roles_of(const sql::Access& saved, const sql::Access& rights);
 
-  /// The stored names of the tables, views and sequences among them, by their ids.
-  std::map<uint64_t, std::string> relations() const;
+  /// The stored names of the relations that were added by name, by their ids.
+  std::map<uint64_t, std::string> targets() const;
 
   /// Says whether the object of this stored name is about to be restored.
   using Returns = std::function<bool(const std::string& name)>;
@@ -64,7 +64,7 @@ class Prerequisites {
     std::string described;                 // such as "table item"
     std::map<uint32_t, Column> columns{};  // by their ids
     std::string meaning{};                 // of a type or a function: what its users have copied; empty: nothing
-    bool is_relation = false;
+    bool is_target = false;
   };
 
   Object& add(const sql::Schema& saved, uint64_t id, const std::set<sql::PossibleName>& names);

@@ -59,7 +59,8 @@ class SavedRows {
   }
 
   /// Statements that leave only the wanted rows. A condition needs the names, affinities and collations of the saved columns.
-  std::vector<std::string> selection_texts() const {
+  /// `with_references`: references() is going to need those of all partitions.
+  std::vector<std::string> selection_texts(bool with_references) const {
     if (conditions_.empty()) return {};
     const std::string typed = name_ + "_typed", key = sql::quote_name(saved_.name + " saved key");
     std::string values;
@@ -67,6 +68,9 @@ class SavedRows {
     std::vector texts{fmt::format("CREATE TABLE {} ({}, {})", typed, sql::declared_columns(saved_), key),
                       fmt::format("INSERT INTO {} SELECT {}key FROM {}", typed, values, name_)};
     for (const std::string& condition : conditions_) texts.push_back(fmt::format("DELETE FROM {} WHERE {}", typed, condition));
+    const auto can_lose = [](const auto& one) { return overwrites(one.on_delete); };
+    if (with_references && std::ranges::any_of(descriptor_of(present_).foreign_keys, can_lose))
+      texts.push_back(fmt::format("CREATE TABLE {0}_all AS SELECT * FROM {0}", name_));
     texts.push_back(fmt::format("DELETE FROM {} WHERE key IN (SELECT {} FROM {})", name_, key, typed));
     return texts;
   }
@@ -117,21 +121,26 @@ class SavedRows {
     std::string list_rest;  // then, the rows that still lack them
   };
 
-  /// Run them before the parents return. `is_parent_new`: all its rows were missing. `was_emptied`: any row may be a newer one with
-  /// an old key. nullopt: the saved table lacks a column of the key.
-  std::optional<References> references(const sql::ForeignKey& key, bool is_parent_new, bool was_emptied) const {
-    std::vector<std::string> names, saved, conditions{same_key_text()}, parent;
+  /// Run them before the parents return. `parents`: those that do; nullptr: their table is new. `was_emptied`: any row may be a
+  /// newer one with an old key. nullopt: the saved table lacks a column of the key.
+  std::optional<References> references(const sql::ForeignKey& key, const SavedRows* parents, bool was_emptied) const {
+    std::vector<std::string> names, saved, conditions{same_key_text()}, parent, parent_key;
     for (size_t i = 0; i < key.child_columns.size(); ++i) {
       const sql::Column& column = key.child->columns[key.child_columns[i]];
       if (saved_.find_column(column.name) == nullptr) return std::nullopt;
       const std::string name = sql::quote_name(column.name), value = saved_value(column);
       parent.push_back(
           fmt::format("p.{}{} = {}", sql::quote_name(key.parent->columns[key.parent_columns[i]].name), key.collate(i), value));
+      parent_key.push_back(fmt::format("({}){}", value, key.collate(i)));
       const bool is_set = key.set_on_delete.empty() || std::ranges::count(key.set_on_delete, key.child_columns[i]) > 0;
-      conditions.push_back(
-          fmt::format("{} IS NOT NULL AND t.{} IS ({})", value, name, is_set ? value_set_by(key.on_delete, column) : value));
+      // Another key may have overwritten or restored a column that both have.
+      conditions.push_back(fmt::format("{0} IS NOT NULL AND (t.{1} IS ({0}) OR t.{1} IS ({2}))", value, name,
+                                       is_set ? value_set_by(key.on_delete, column) : "NULL"));
       if (is_set) names.push_back(name), saved.push_back(value);
     }
+    conditions.push_back(fmt::format("(t.{}) IS NOT ({})", fmt::join(names, ", t."), fmt::join(saved, ", ")));
+    if (const auto selected = parents != nullptr ? parents->selected_keys_text(key) : std::nullopt)
+      conditions.push_back(fmt::format("({}) IN ({})", fmt::join(parent_key, ", "), *selected));
     if (!key.condition.empty()) {  // its names must not mean the columns of `s`
       std::vector<std::string> row;
       for (const sql::Column& column : key.child->columns)
@@ -139,15 +148,15 @@ class SavedRows {
       conditions.push_back(fmt::format("(SELECT {} FROM (SELECT {}))", key.condition, fmt::join(row, ", ")));
     }
     const std::string table = sql::quote_name(present_.name), overwritten = fmt::format("{}", fmt::join(conditions, " AND "));
-    References texts;
-    texts.restore = fmt::format("UPDATE OR ABORT main.{} AS t SET ({}) = ({}) FROM {} s WHERE {}", table, fmt::join(names, ", "),
-                                fmt::join(saved, ", "), name_, overwritten);
+    const std::string all = conditions_.empty() ? name_ : name_ + "_all";
+    References texts{fmt::format("UPDATE OR ABORT main.{} AS t SET ({}) = ({}) FROM {} s WHERE {}", table, fmt::join(names, ", "),
+                                 fmt::join(saved, ", "), all, overwritten),
+                     fmt::format("SELECT 1 FROM {} s, main.{} t WHERE {}", all, table, overwritten)};
     if (was_emptied || has_drawn_keys()) texts.restore += " AND " + same_rest_text();
-    if (!is_parent_new)
+    if (was_emptied && conditions_.empty()) texts.list_rest += " AND " + same_rest_text();  // count_replaced() finds the others
+    if (parents != nullptr)
       texts.restore += fmt::format(" AND NOT EXISTS (SELECT 1 FROM main.{} p WHERE {})", sql::quote_name(key.parent->name),
                                    fmt::join(parent, " AND "));
-    texts.list_rest = fmt::format("SELECT 1 FROM {} s, main.{} t WHERE {} AND (t.{}) IS NOT ({})", name_, table, overwritten,
-                                  fmt::join(names, ", t."), fmt::join(saved, ", "));
     return texts;
   }
 
@@ -183,6 +192,17 @@ class SavedRows {
   }
 
  private:
+  /// A query for the values that `key` can refer to, if only some partitions of this table return.
+  std::optional<std::string> selected_keys_text(const sql::ForeignKey& key) const {
+    std::vector<std::string> values;
+    for (const auto position : key.parent_columns) {
+      const sql::Column& column = key.parent->columns[position];
+      if (conditions_.empty() || saved_.find_column(column.name) == nullptr) return std::nullopt;
+      values.push_back(saved_value(column));
+    }
+    return fmt::format("SELECT {} FROM {} s", fmt::join(values, ", "), name_);
+  }
+
   /// What the saved row `s` has for a present column.
   std::string saved_value(const sql::Column& column) const {
     return sql::typed_value(present_, column, fmt::format("s.c{}", saved_.position(saved_.find_column(column.name)->id)));
@@ -276,11 +296,12 @@ class Refill {
 
   Result<Refilled> insert() {
     if (auto set = session_.mind(true, false); !set) return std::unexpected(set.error());
-    auto done = run_all({"BEGIN", "PRAGMA defer_foreign_keys = ON"});
+    auto done = Result<void>{};
+    for (auto rows = saved_.begin(); done && rows != saved_.end(); ++rows) done = run_all(rows->selection_texts(job_.exact));
+    if (done) done = run_all({"BEGIN", "PRAGMA defer_foreign_keys = ON"});
     for (auto rows = saved_.begin(); done && rows != saved_.end(); ++rows) done = rows->check_rowids(session_);
     if (done) done = job_.prepare(session_);
-    if (done && job_.exact) done = restore_references();  // in all partitions, so before the rows of some are selected
-    for (auto rows = saved_.begin(); done && rows != saved_.end(); ++rows) done = run_all(rows->selection_texts());
+    if (done && job_.exact) done = restore_references();
     for (const SavedRows& rows : filled())
       if (done && job_.exact) done = check_replaced(rows);
     if (!done) return std::unexpected(done.error());
@@ -315,7 +336,9 @@ class Refill {
         if (!overwrites(key.on_delete) || key.parent == nullptr || key.mismatch ||
             (!is_new && !is_among(refilled, key.parent_name)))
           continue;
-        const auto texts = rows.references(key, is_new, is_among(refilled, rows.table()));
+        const auto is_parent = [&](const SavedRows& one) { return sql::same_name(one.table(), key.parent_name); };
+        const SavedRows* const parents = is_new ? nullptr : &*std::ranges::find_if(saved_, is_parent);
+        const auto texts = rows.references(key, parents, is_among(refilled, rows.table()));
         if (auto done = texts ? restore_references(*texts, key) : Result<void>{}; !done) return done;
       }
     }

@@ -1,4 +1,4 @@
-// Follows the relations that the statements of losses name, to tell a restored one from a mere namesake (J43).
+// Follows the relations that the statements of losses apply to, to tell a restored one from a mere namesake (J43).
 #pragma once
 
 #include <cstdint>
@@ -14,18 +14,18 @@ namespace ddb::backup {
 /// Of one database. A restored relation has a new id, so any namesake that has all statements of the dropped one succeeds it.
 class Successors {
  public:
-  /// Its relations are followed from the next see() on.
+  /// Its targets are followed from the next see() on.
   void watch(const Prerequisites& needed);
-  /// Takes the versions of the schema in their order.
-  void see(const sql::Schema& schema, const sql::Access& roles);
-  /// Names the first watched relation of `needed` whose name belongs to something else in `last`; nullopt: there is none.
+  /// Takes the changes of the schema in their order; those that only add may be left out.
+  void see(const sql::Schema& was, const sql::Schema& is, const sql::Access& roles);
+  /// Names the first watched target of `needed` whose name has gone to something else by `last`; nullopt: there is none.
   std::optional<std::string> first_namesake(const Prerequisites& needed, const sql::Schema& last, const sql::Access& roles) const;
 
  private:
   struct Relation {
     uint64_t id = 0;  // of its latest successor
     std::string name{};
-    std::multiset<std::string> statements{};  // when it was last seen; empty: it has not been
+    std::multiset<std::string> statements{};  // when it was last dropped
 
     bool is_succeeded_by(uint64_t other, const sql::Schema& schema, const sql::Access& roles) const;
   };
