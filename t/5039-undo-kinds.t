@@ -73,7 +73,7 @@ test_set_up 'a database with every kind, and its backup' '
 '
 
 test_expect_success 'DROP TABLE ... CASCADE' 'relations rp "DROP TABLE %s CASCADE" | each_is_undone 45'
-test_expect_success 'TRUNCATE ... CASCADE' 'relations rp "TRUNCATE %s CASCADE" | grep -Ev " (debts|pages) " | each_is_undone 45'
+test_expect_success 'TRUNCATE ... CASCADE' 'relations rp "TRUNCATE %s CASCADE" | grep -v " pages " | each_is_undone 46'
 test_expect_success 'a key that a strict client gave has not used up its sequence by returning' '
 	test "$(pg "BEGIN; SET LOCAL ddb.strict = on; INSERT INTO badge DEFAULT VALUES RETURNING id < 900000; ROLLBACK")" = t
 '
@@ -135,9 +135,8 @@ EOF
 test_expect_success 'indexes, triggers, policies, constraints and functions' 'pg "$(cat parts.sql)" | each_is_undone 30'
 test_expect_success 'rules, sequences, schemas, types, collations and extensions' 'each_is_undone 8 <others.sql'
 
-test_expect_success 'rows that a CHECK would not take now, and an index of documents in another table, are refused' '
-	pg "TRUNCATE debts" && ! undo && is_refused "debts_owed_check" && pg "TRUNCATE pages" && ! undo && is_refused "no documents of its own" &&
-	state >expected
+test_expect_success 'an index of documents in another table is refused' '
+	pg "TRUNCATE pages" && ! undo && is_refused "no documents of its own" && state >expected
 '
 
 test_expect_success 'DROP DATABASE' '

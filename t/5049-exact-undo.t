@@ -114,6 +114,45 @@ test_expect_success 'a sequence that was drawn and restarted within one incremen
 	done
 '
 
+test_expect_success 'the gateway gives up the numbers that it has taken since a restart, or from a namesake' '
+	for strict in on off; do
+		given "SET ddb.strict = $strict; CREATE TABLE t (id serial PRIMARY KEY, n serial); INSERT INTO t SELECT FROM generate_series(1, 50)" &&
+			pg "TRUNCATE t RESTART IDENTITY" -c "BEGIN; INSERT INTO t DEFAULT VALUES; ROLLBACK" && is_undone &&
+			test "$(pg "INSERT INTO t DEFAULT VALUES RETURNING id > 50 AND n > 50")" = t || return
+	done &&
+	given "CREATE SEQUENCE s; SELECT setval(\$\$s\$\$, 5000)" && pg "DROP SEQUENCE s" -c "CREATE SEQUENCE s" -c "SELECT nextval(\$\$s\$\$)" &&
+	is_undone && test "$(pg "SELECT nextval(\$\$s\$\$) > 5000")" = t
+'
+
+test_expect_success 'rows return that are older than a NOT VALID constraint, while the valid ones hold' '
+	given "CREATE TABLE p (k int PRIMARY KEY); INSERT INTO p VALUES (1); CREATE TABLE t (k int PRIMARY KEY, a int REFERENCES p, b int);
+		INSERT INTO t VALUES (1, 1, -1); ALTER TABLE t ADD CHECK (b > 0) NOT VALID; ALTER TABLE t ADD FOREIGN KEY (b) REFERENCES p NOT VALID" &&
+	pg "TRUNCATE t" && is_undone && pg "TRUNCATE t" -c "DELETE FROM p WHERE k = 1" && is_refused truncate "table t refers to rows that table p lacks" &&
+	pg "ALTER TABLE t DROP CONSTRAINT t_b_fkey" && is_refused truncate "table t refers to rows that table p lacks"
+'
+
+test_expect_success 'a type returns, then the copy of its column, and the view once the column is there' '
+	given "CREATE TYPE e AS ENUM (\$\$a\$\$); CREATE TABLE t (k int PRIMARY KEY, e e); INSERT INTO t VALUES (1, \$\$a\$\$); CREATE VIEW v AS SELECT e FROM t;
+		CREATE MATERIALIZED VIEW m AS SELECT e FROM t" &&
+	pg "DROP TYPE e CASCADE" && test_expect_code 77 undo 2>err && grep "column e of table t" err &&
+	pg "ALTER TABLE t ADD e e" -c "UPDATE t SET e = c.e FROM t_then c WHERE c.k = t.k" && undo "drop view" && test "$(pg "TABLE v" -c "TABLE m" | xargs)" = "a a"
+'
+
+test_expect_success 'a policy that cannot return is found in a copy of its table' '
+	given "CREATE TABLE t (k int); CREATE POLICY p ON t USING (k > 0)" && pg "DROP POLICY p ON t" -c "ALTER TABLE t RENAME k TO n" &&
+	is_refused "drop trigger" "create the policy by hand" &&
+	ddb-backup restore saved --to "$(sed "s/.*--to //; s/ .*//" err)" --database "$database" -t t --as t_then &&
+	test "$(pg "SELECT tablename, qual FROM pg_policies")" = "t_then|(k > 0)"
+'
+
+test_expect_success 'references return although their key or default has changed since' '
+	given "CREATE TABLE t (k int PRIMARY KEY); INSERT INTO t VALUES (1), (2);
+		CREATE TABLE c (id serial PRIMARY KEY, a int REFERENCES t ON DELETE SET NULL, b int REFERENCES t ON DELETE SET DEFAULT);
+		INSERT INTO c (a, b) VALUES (1, 1)" &&
+	pg "DELETE FROM t" -c "ALTER TABLE c DROP CONSTRAINT c_a_fkey, ADD FOREIGN KEY (a) REFERENCES t ON DELETE RESTRICT" \
+		-c "ALTER TABLE c ALTER b SET DEFAULT 2" && undo truncate && test "$(pg "TABLE c")" = "1|1|1"
+'
+
 test_expect_success 'references that SET NULL and SET DEFAULT have overwritten return' '
 	given "CREATE TABLE t (k int PRIMARY KEY); INSERT INTO t VALUES (1), (2);
 		CREATE TABLE c (id serial PRIMARY KEY, a int REFERENCES t ON DELETE SET NULL, b int REFERENCES t ON DELETE SET DEFAULT);

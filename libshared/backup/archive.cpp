@@ -52,7 +52,7 @@ std::unexpected<Error> of_other_history(const std::string& name, Timestamp end) 
 Result<void> check_arrival(const std::string& where, Timestamp position, Timestamp until) {
   if (has_reached(position, until)) return {};
   return fail(Code::not_found, fmt::format("the backups in {} end at {}", where, shown(position)),
-              "name an earlier moment, or none for the last one");
+              "name an earlier moment, or none for the last one; ddb-backup incr saves what has happened since");
 }
 
 }  // namespace

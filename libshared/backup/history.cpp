@@ -159,7 +159,7 @@ void History::note_losses(const sql::Schema& was, const sql::Schema& is, const s
   Successors& successors = successors_[blank.number];
   for (const Loss& loss : losses_ | std::views::drop(known)) successors.watch(loss.prerequisites);
   successors.see(was, is, roles);
-  for (const uint64_t earlier : dropped_[blank.database]) successors_[earlier].see(was, is, roles);
+  if (dropped_.contains(blank.database)) successors_[dropped_.at(blank.database)].see(was, is, roles);
 }
 
 Result<void> History::note_closing(uint64_t database) {
@@ -168,7 +168,7 @@ Result<void> History::note_closing(uint64_t database) {
   const auto was = earlier_roles ? schema(database) : std::unexpected(earlier_roles.error());
   if (!was) return std::unexpected(was.error());
   successors_[database].see(**was, {}, **earlier_roles);
-  dropped_[replay_.database_names()[database]].push_back(database);
+  dropped_[replay_.database_names()[database]] = database;
   return {};
 }
 

@@ -46,8 +46,8 @@ class History {
   std::map<uint64_t, Timestamp> closed_;     // when DROP DATABASE took its first step
   std::vector<RestorableSpan> spans_;
   std::vector<Loss> losses_;
-  std::map<uint64_t, Successors> successors_;             // by the number of their database
-  std::map<std::string, std::vector<uint64_t>> dropped_;  // those of these numbers that are gone, by their last names
+  std::map<uint64_t, Successors> successors_;  // by the number of their database
+  std::map<std::string, uint64_t> dropped_;    // the last of these numbers that went under each name
 };
 
 }  // namespace ddb::backup

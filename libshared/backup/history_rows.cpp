@@ -65,6 +65,11 @@ using Copies = std::map<std::pair<uint64_t, std::string>, int>;
 /// `copies`: counts those of each table that earlier commands make.
 std::string undo_command(const Loss& loss, const std::vector<std::string>& source, Copies& copies) {
   const std::string database = loss.database.empty() ? "" : with_value("--database", "--database", loss.database);
+  if (!loss.obstacle.empty() && loss.is_policy)  // nobody could adapt its stored form
+    return fmt::format(
+        "echo {} >&2; false",
+        shell_word(fmt::format("{}, so create the policy by hand: a restore of its table with --to {} and --as shows it",
+                               loss.obstacle, loss.before.value)));
   if (!loss.obstacle.empty())
     return fmt::format("echo {} >&2; false", shell_word(loss.obstacle + ", so adapt this: " + sql::on_one_line(loss.definition)));
   if (!loss.definition.empty())

@@ -11,6 +11,7 @@
 #include <tuple>
 #include <utility>
 
+#include "sql/access/hidden_objects.hpp"
 #include "sql/access/listing.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/numbering/sequence.hpp"
@@ -105,8 +106,17 @@ class Comparison {
       }
     }
     for (const auto& [id, trigger] : was_.triggers) compare(trigger);
+    // A column needs its type, and returns only by hand, from a copy. The views, indexes and triggers that use it come after that.
+    const auto is_other = [](const Loss& loss) { return loss.kind != Loss::Kind::column; };
+    const auto columns = std::ranges::stable_partition(losses_.begin() + first, losses_.end(), is_other);
+    const std::vector<std::string> views = columns.empty() ? std::vector<std::string>{} : lost_views();
+    if (!views.empty()) {
+      Loss& loss = *losses_.insert(columns.begin(), blank_);
+      loss.kind = Loss::Kind::view;
+      loss.objects = loss.restore = views;
+    }
     // A partition with a new id may have all its rows, as after DETACH and ATTACH, so only the journal's `emptied` lists those.
-    add_relations(with_rows);
+    add_relations(with_rows, views);
     // Rights return last, when the policies that limit them are back.
     if (auto revoked = std::ssize(losses_) > first ? revoked_with_objects() : std::nullopt)
       losses_.insert(losses_.begin() + first, *std::move(revoked));
@@ -159,6 +169,7 @@ class Comparison {
       definition = fmt::format("BEGIN; DROP TRIGGER {}; {}; COMMIT", sql::quote_name(successor->name), was.sql);
     Loss& loss = add(Loss::Kind::trigger, was.name);
     loss.definition = std::move(definition);
+    loss.is_policy = policy.has_value();
     loss.prerequisites.add(was_, was.table, was.sql);
     loss.prerequisites.add_named_by(was_, was.sql);
     loss.prerequisites.add_roles_of(roles_, was);
@@ -275,12 +286,25 @@ class Comparison {
                                     sql::quote_name(gone.column(gone.group->tenant)->name)));
   }
 
-  /// All that went at once comes back by one restore.
-  void add_relations(bool with_rows) {
+  bool is_lost(const sql::SchemaObject& object) const { return !is_.objects().contains(object.id) && !is_there(object.name); }
+
+  /// With the materialized ones.
+  std::vector<std::string> lost_views() const {
+    std::vector<std::string> names;
+    for (const auto& [id, table] : was_.tables)
+      if (!is_.tables.contains(id) && !is_there(table.name) && sql::materialized_query_of(was_, table) != nullptr)
+        names.push_back(table.name);
+    for (const auto& [id, view] : was_.objects())
+      if (is_lost(view) && kind_of(view) == Loss::Kind::view) names.push_back(view.name);
+    return names;
+  }
+
+  /// All that went at once comes back by one restore, except those that are `listed` already.
+  void add_relations(bool with_rows, const std::vector<std::string>& listed) {
     Loss loss = blank_;
     std::vector<std::string> owned;  // come with their tables
     for (const auto& [id, table] : was_.tables) {
-      if (is_.tables.contains(id) || is_there(table.name)) continue;
+      if (is_.tables.contains(id) || is_there(table.name) || std::ranges::count(listed, table.name) > 0) continue;
       loss.objects.push_back(table.name);
       for (std::string& name : sql::sequences_of(was_, table)) owned.push_back(std::move(name));
     }
@@ -289,7 +313,7 @@ class Comparison {
     for (const std::string& name : loss.objects)
       kinds.insert(sql::Sequence::of(*was_.find_table(name)) ? Loss::Kind::sequence : Loss::Kind::table);
     for (const auto& [id, view] : was_.objects()) {
-      if (is_.objects().contains(id) || is_there(view.name)) continue;
+      if (!is_lost(view) || std::ranges::count(listed, view.name) > 0) continue;
       loss.objects.push_back(view.name);
       kinds.insert(kind_of(view));
     }

@@ -49,6 +49,7 @@ struct Loss {
   std::vector<std::string> sequences{};  // that return with the tables of `restore`
   std::string keyed_table{};             // of a unique index: its table; of a foreign key: its parent
   bool is_of_default_partition = false;  // it is an index of one
+  bool is_policy = false;                // it is the trigger that stores one
 };
 
 /// Appends what `was` has and `is` has not, so that the last one has to return first. `roles`: those before the change.

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <deque>
-#include <map>
 #include <optional>
 #include <ranges>
 #include <set>
@@ -31,11 +30,28 @@ class NoRows final : public sql::RowSink {
   Result<void> row(std::span<const sql::ValueView>) override { return {}; }
 };
 
+/// Collects the keys in the rows of PRAGMA foreign_key_check.
+class ViolatedKeys final : public sql::RowSink {
+ public:
+  Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
+  Result<void> row(std::span<const sql::ValueView> values) override {
+    numbers.insert(std::get<int64_t>(values[3]));
+    return {};
+  }
+
+  std::set<int64_t> numbers;
+};
+
 bool overwrites(sql::KeyAction action) { return action == sql::KeyAction::set_null || action == sql::KeyAction::set_default; }
 
-/// `action` is one that overwrites.
-std::string value_set_by(sql::KeyAction action, const sql::Column& column) {
-  return action == sql::KeyAction::set_default && !column.default_sql.empty() ? column.default_sql : "NULL";
+bool is_among(const auto& names, const std::string& name) {
+  return std::ranges::any_of(names, [&](const std::string& one) { return sql::same_name(one, name); });
+}
+
+/// True if one of the table's foreign keys overwrites references to a parent that `is_parent` accepts.
+bool can_lose_references(const sql::Table& table, const auto& is_parent) {
+  return std::ranges::any_of(descriptor_of(table).foreign_keys,
+                             [&](const auto& key) { return overwrites(key.on_delete) && is_parent(key.parent); });
 }
 
 /// One table's rows of the backup, in a temporary table: by their stored key, with the rowid and a column for each of the table's.
@@ -68,8 +84,8 @@ class SavedRows {
     std::vector texts{fmt::format("CREATE TABLE {} ({}, {})", typed, sql::declared_columns(saved_), key),
                       fmt::format("INSERT INTO {} SELECT {}key FROM {}", typed, values, name_)};
     for (const std::string& condition : conditions_) texts.push_back(fmt::format("DELETE FROM {} WHERE {}", typed, condition));
-    const auto can_lose = [](const auto& one) { return overwrites(one.on_delete); };
-    if (with_references && std::ranges::any_of(descriptor_of(present_).foreign_keys, can_lose))
+    const auto is_any = [](const std::string&) { return true; };
+    if (with_references && (can_lose_references(saved_, is_any) || can_lose_references(present_, is_any)))
       texts.push_back(fmt::format("CREATE TABLE {0}_all AS SELECT * FROM {0}", name_));
     texts.push_back(fmt::format("DELETE FROM {} WHERE key IN (SELECT {} FROM {})", name_, key, typed));
     return texts;
@@ -122,8 +138,10 @@ class SavedRows {
   };
 
   /// Run them before the parents return. `parents`: those that do; nullptr: their table is new. `was_emptied`: any row may be a
-  /// newer one with an old key. nullopt: the saved table lacks a column of the key.
+  /// newer one with an old key. nullopt: the key has overwritten nothing, or the saved table lacks a column of it.
   std::optional<References> references(const sql::ForeignKey& key, const SavedRows* parents, bool was_emptied) const {
+    const auto is_parent = [&](const std::string& name) { return sql::same_name(name, key.parent_name); };
+    if (!overwrites(key.on_delete) && !can_lose_references(saved_, is_parent)) return std::nullopt;
     std::vector<std::string> names, saved, conditions{same_key_text()}, parent, parent_key;
     for (size_t i = 0; i < key.child_columns.size(); ++i) {
       const sql::Column& column = key.child->columns[key.child_columns[i]];
@@ -132,12 +150,11 @@ class SavedRows {
       parent.push_back(
           fmt::format("p.{}{} = {}", sql::quote_name(key.parent->columns[key.parent_columns[i]].name), key.collate(i), value));
       parent_key.push_back(fmt::format("({}){}", value, key.collate(i)));
+      conditions.push_back(value + " IS NOT NULL AND " + same_or_overwritten_text(column));
       const bool is_set = key.set_on_delete.empty() || std::ranges::count(key.set_on_delete, key.child_columns[i]) > 0;
-      // Another key may have overwritten or restored a column that both have.
-      conditions.push_back(fmt::format("{0} IS NOT NULL AND (t.{1} IS ({0}) OR t.{1} IS ({2}))", value, name,
-                                       is_set ? value_set_by(key.on_delete, column) : "NULL"));
-      if (is_set) names.push_back(name), saved.push_back(value);
+      if (is_set && !substitutes(column).empty()) names.push_back(name), saved.push_back(value);
     }
+    if (names.empty()) return std::nullopt;
     conditions.push_back(fmt::format("(t.{}) IS NOT ({})", fmt::join(names, ", t."), fmt::join(saved, ", ")));
     if (const auto selected = parents != nullptr ? parents->selected_keys_text(key) : std::nullopt)
       conditions.push_back(fmt::format("({}) IN ({})", fmt::join(parent_key, ", "), *selected));
@@ -208,20 +225,35 @@ class SavedRows {
     return sql::typed_value(present_, column, fmt::format("s.c{}", saved_.position(saved_.find_column(column.name)->id)));
   }
 
-  /// The condition that `t` has the values of `s`, or those that a foreign key puts in their place. Otherwise it may be another row.
+  /// What a foreign key may have put in the place of a saved value of this present column. The key may have changed since.
+  std::set<std::string> substitutes(const sql::Column& column) const {
+    std::set<std::string> values;
+    for (const sql::Table* const table : {&saved_, &present_}) {
+      for (const auto& key : descriptor_of(*table).foreign_keys) {
+        if (!overwrites(key.on_delete) || !is_among(key.columns, column.name)) continue;
+        const std::string& usual = table->find_column(column.name)->default_sql;
+        values.insert(key.on_delete == sql::KeyAction::set_default && !usual.empty() ? usual : "NULL");
+      }
+    }
+    return values;
+  }
+
+  /// The condition that `t` has the value of `s` in this column, or a substitute.
+  std::string same_or_overwritten_text(const sql::Column& column) const {
+    std::set<std::string> values = substitutes(column);
+    values.insert(saved_value(column));
+    const std::string test = fmt::format("t.{} IS (", sql::quote_name(column.name));
+    return fmt::format("({}{}))", test, fmt::join(values, ") OR " + test));
+  }
+
+  /// The same for all saved columns. Otherwise it may be another row.
   std::string same_rest_text() const {
-    std::map<std::string, std::vector<std::string>> allowed;
-    for (const auto& key : descriptor_of(present_).foreign_keys)
-      for (const std::string& name : overwrites(key.on_delete) ? key.columns : std::vector<std::string>{})
-        allowed[sql::to_lower(name)].push_back(value_set_by(key.on_delete, *present_.find_column(name)));
     std::set<std::string> overwritten;
     std::string text;
-    for (auto& [name, values] : allowed) {
-      if (saved_.find_column(name) == nullptr) continue;
-      overwritten.insert(name);
-      values.push_back(saved_value(*present_.find_column(name)));
-      const std::string test = fmt::format("t.{} IS (", sql::quote_name(name));
-      text += fmt::format(" AND ({}{}))", test, fmt::join(values, ") OR " + test));
+    for (const sql::Column& column : present_.columns) {
+      if (saved_.find_column(column.name) == nullptr || substitutes(column).empty()) continue;
+      overwritten.insert(sql::to_lower(column.name));
+      text += " AND " + same_or_overwritten_text(column);
     }
     return same_values_text(overwritten) + text;
   }
@@ -267,6 +299,11 @@ std::vector<std::string> key_names(const sql::Table& table) {
   return names;
 }
 
+Error lacks_parents(const std::string& child, const std::string& parent) {
+  return {Code::failed, fmt::format("FOREIGN KEY constraint failed: table {} refers to rows that table {} lacks", child, parent),
+          "no row was added: name the tables that these rows refer to as well, with --table"};
+}
+
 class Refill {
  public:
   Refill(sql::Session& session, const RefillJob& job) : session_{session}, job_{job} {
@@ -296,7 +333,7 @@ class Refill {
 
   Result<Refilled> insert() {
     if (auto set = session_.mind(true, false); !set) return std::unexpected(set.error());
-    auto done = Result<void>{};
+    auto done = run_all({"PRAGMA ignore_check_constraints = ON"});  // only those that are NOT VALID, which older rows may violate
     for (auto rows = saved_.begin(); done && rows != saved_.end(); ++rows) done = run_all(rows->selection_texts(job_.exact));
     if (done) done = run_all({"BEGIN", "PRAGMA defer_foreign_keys = ON"});
     for (auto rows = saved_.begin(); done && rows != saved_.end(); ++rows) done = rows->check_rowids(session_);
@@ -307,11 +344,14 @@ class Refill {
     if (!done) return std::unexpected(done.error());
     uint64_t count = 0, bytes = 0;
     for (const SavedRows& rows : filled()) {
-      const auto changes = run(rows.insert_text());
+      const auto changes = insert(rows);
       if (!changes) return std::unexpected(changes.error());
       count += *changes;
       bytes += *changes * rows.mean_bytes();
     }
+    for (const std::string& table : unchecked_)
+      if (done) done = check_valid_keys(table);
+    if (!done) return std::unexpected(done.error());
     if (count > 0) job_.before_commit(bytes);
     std::vector<std::string> statements;
     add_rebuilds(statements);
@@ -325,17 +365,12 @@ class Refill {
  private:
   Result<void> restore_references() {
     const auto schema = session_.present_schema();
-    const auto is_among = [](const auto& names, const std::string& name) {
-      return std::ranges::any_of(names, [&](const std::string& one) { return sql::same_name(one, name); });
-    };
     const auto refilled = filled() | std::views::transform(&SavedRows::table);
     for (const SavedRows& rows : saved_) {
       const sql::Table* const table = schema->find_table(rows.table());
       for (const sql::ForeignKey& key : table != nullptr ? sql::foreign_keys(*schema, *table) : std::vector<sql::ForeignKey>{}) {
         const bool is_new = is_among(job_.new_tables, key.parent_name);
-        if (!overwrites(key.on_delete) || key.parent == nullptr || key.mismatch ||
-            (!is_new && !is_among(refilled, key.parent_name)))
-          continue;
+        if (key.parent == nullptr || key.mismatch || (!is_new && !is_among(refilled, key.parent_name))) continue;
         const auto is_parent = [&](const SavedRows& one) { return sql::same_name(one.table(), key.parent_name); };
         const SavedRows* const parents = is_new ? nullptr : &*std::ranges::find_if(saved_, is_parent);
         const auto texts = rows.references(key, parents, is_among(refilled, rows.table()));
@@ -357,6 +392,32 @@ class Refill {
   /// Those of the job's tables; its referrers follow them.
   std::ranges::subrange<std::deque<SavedRows>::const_iterator> filled() const {
     return {saved_.begin(), saved_.begin() + std::ssize(job_.tables)};
+  }
+
+  /// Rows that are older than a NOT VALID key may violate it. Keys are waived only all together, so the others are checked afterwards.
+  Result<uint64_t> insert(const SavedRows& rows) {
+    const auto schema = session_.present_schema();
+    const sql::Table* const table = schema->find_table(rows.table());
+    const auto is_valid = [](const auto& key) { return key.valid; };
+    if (table == nullptr || std::ranges::all_of(descriptor_of(*table).foreign_keys, is_valid)) return run(rows.insert_text());
+    if (auto set = session_.mind(false, false); !set) return std::unexpected(set.error());
+    unchecked_.push_back(table->name);
+    auto changes = run(rows.insert_text());
+    const auto set = session_.mind(true, false);
+    return set || !changes ? changes : std::unexpected(set.error());
+  }
+
+  Result<void> check_valid_keys(const std::string& name) {
+    ViolatedKeys violated;
+    const auto schema = session_.present_schema();
+    const auto done = session_.execute(fmt::format("PRAGMA foreign_key_check({})", sql::quote_name(name)), {}, violated);
+    if (!done) return std::unexpected(done.error().error);
+    const sql::Table* const table = schema->find_table(name);
+    if (table == nullptr) return fail(Code::conflict, "table " + name + " has been renamed or dropped meanwhile", "try again");
+    int64_t number = 0;  // the key that was declared last has 0
+    for (const auto& key : descriptor_of(*table).foreign_keys | std::views::reverse)
+      if (violated.numbers.contains(number++) && key.valid) return std::unexpected(lacks_parents(name, key.parent));
+    return {};
   }
 
   Result<void> check_replaced(const SavedRows& rows) {
@@ -391,7 +452,9 @@ class Refill {
     if (done) return static_cast<uint64_t>(done->changes);
     Error error = std::move(done.error().error);
     if (done.error().sqlstate == "23503") {
-      error.hint = "no row was added: name the tables that these rows refer to as well, with --table";
+      const Error named = lacks_parents(error.about().table, error.about().parent);
+      error.hint = named.hint;
+      if (!error.about().parent.empty()) error.message = named.message;
     } else if (done.error().sqlstate.starts_with("23")) {
       error.hint = "no row was added: restore the table beside the present one with --as, and choose its rows by hand";
     }
@@ -403,6 +466,7 @@ class Refill {
   std::deque<SavedRows> saved_;
   std::vector<std::string> warnings_;
   std::vector<std::string> lacks_;
+  std::vector<std::string> unchecked_;  // the tables that have got rows without regard to their foreign keys
 };
 
 }  // namespace
@@ -431,11 +495,13 @@ std::vector<TablePair> referrers_of(const sql::Schema& named, const sql::Schema&
                                     bool has_same_ids) {
   std::vector<TablePair> referrers;
   for (const auto& [id, table] : present.tables) {
-    const auto has_lost = [&](const auto& key) { return overwrites(key.on_delete) && named.find_table(key.parent) != nullptr; };
-    if (std::ranges::none_of(descriptor_of(table).foreign_keys, has_lost) || named.find_table(table.name) != nullptr) continue;
+    const auto is_named = [&](const std::string& name) { return named.find_table(name) != nullptr; };
+    const auto& keys = descriptor_of(table).foreign_keys;
+    if (std::ranges::none_of(keys, is_named, &sql::TableDescriptor::ForeignKey::parent) || is_named(table.name)) continue;
     const sql::Table* const was = has_same_ids && saved.tables.contains(id) ? &saved.tables.at(id) : saved.find_table(table.name);
     const bool is_namesake = was != nullptr && has_same_ids && was->id != id && present.tables.contains(was->id);
-    if (was != nullptr && !is_namesake) referrers.emplace_back(*was, table);
+    if (was == nullptr || is_namesake) continue;
+    if (can_lose_references(*was, is_named) || can_lose_references(table, is_named)) referrers.emplace_back(*was, table);
   }
   return referrers;
 }

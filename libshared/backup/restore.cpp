@@ -499,18 +499,30 @@ KeySource keys_in(Archive& archive, const Selected& selected) {
 }
 
 /// A sequence or counter that the cluster still has must not give the numbers of restored rows again: it may have been restarted.
-Result<void> advance_counter(Connection& connection, const Selected& selected, uint64_t database, const TablePair& tables) {
+Result<void> advance_counter(Connection& connection, const Selected& selected, sql::RowIds& ids, const TablePair& tables) {
   const auto was = sql::Sequence::of(tables.first).value_or(sql::Sequence{}),
              is = sql::Sequence::of(tables.second).value_or(sql::Sequence{});
   if (is.cycle || was.origin() != is.origin() || (was.increment > 0) != (is.increment > 0)) return {};
   MetadataView numbers{selected.numbers};
-  const MetaOfDatabase saved{numbers, selected.databases.front().number}, present{connection.meta(), database};
+  const MetaOfDatabase saved{numbers, selected.databases.front().number};
   const auto last = sql::RowIds{saved.get(), connection.kv(), 0}.last(tables.first.id);
   if (!last || !*last) return last ? Result<void>{} : std::unexpected(last.error());
-  sql::RowIds ids{present.get(), connection.kv(), 0};
-  auto observed = ids.observe(tables.second.id, **last, tables.second.autoincrement);
-  ids.give_back();
-  return observed;
+  // A plain rowid that is taken is drawn again, so the blocks that gateways have may stay.
+  const sql::Table& table = tables.second;
+  const bool is_plain = !table.autoincrement && !sql::has_key_sequence(table) && !sql::Sequence::of(table);
+  return is_plain ? ids.observe(table.id, **last, false) : ids.advance(table.id, **last);
+}
+
+Result<void> advance_counters(Connection& connection, const Selected& selected, uint64_t number,
+                              const std::vector<TablePair>& kept) {
+  if (kept.empty()) return {};
+  const auto database = connection.open_database(number);
+  if (!database) return std::unexpected(database.error());
+  Result<void> done;
+  for (auto tables = kept.begin(); done && tables != kept.end(); ++tables)
+    done = advance_counter(connection, selected, (*database)->catalog().row_ids(), *tables);
+  (*database)->close();
+  return done;
 }
 
 /// Gives `selected.whole` the rights of the partitions that return, for the cluster's `roles`. Returns the warnings.
@@ -580,10 +592,8 @@ Result<Restored> restore_tables(Connection& connection, Archive& archive, const 
   if (!warnings) return std::unexpected(warnings.error());
   const PartitionReturn partitions{selected.whole, *roles, fitted->partitions, wanted.plan_partition};
   if (auto can = partitions.check(present->schema); !can) return std::unexpected(can.error());
-  for (const TablePair& tables : wanted.as.empty() ? fitted->kept : std::vector<TablePair>{}) {
-    if (auto advanced = advance_counter(connection, selected, *number, tables); !advanced)
-      return std::unexpected(advanced.error());
-  }
+  if (auto done = wanted.as.empty() ? advance_counters(connection, selected, *number, fitted->kept) : Result<void>{}; !done)
+    return std::unexpected(done.error());
   saved.schema = std::move(fitted->fresh);
   const bool publishes = has_objects(saved.schema);
   if (auto done =

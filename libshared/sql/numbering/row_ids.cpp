@@ -323,6 +323,19 @@ Result<void> RowIds::restart(uint64_t table, uint64_t next, bool is_called) {
   return {};
 }
 
+Result<void> RowIds::advance(uint64_t table, int64_t last) {
+  const env::MetaOp record{.key = restart_key(table), .value = Bytes{}, .end = {}, .lease = {}};
+  for (int attempt = 0; attempt < ordered_attempts_max; ++attempt) {
+    const auto mark = read_mark(meta_, table);
+    if (!mark) return std::unexpected(mark.error());
+    const uint64_t next = std::max(mark->free, static_cast<uint64_t>(std::max<int64_t>(last, 0)) + 1);
+    const auto put = put_mark(table, next, {{mark_key(table), mark->revision}}, {record});
+    if (!put) return std::unexpected(put.error());
+    if (*put) return recall_ && mark->revision ? recall_() : Result<void>{};  // without a mark, nobody has a block
+  }
+  return fail(Code::try_again, "other gateways keep drawing from the sequence", "try again");
+}
+
 /// Whoever draws after a restart leases a block first, and so writes the mark again.
 Result<std::optional<uint64_t>> RowIds::uncalled(uint64_t table) {
   const auto record = meta_.range(restart_key(table), {});

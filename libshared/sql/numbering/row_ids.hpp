@@ -81,6 +81,8 @@ class RowIds {
   /// As set(), but no gateway draws from an earlier block once it has returned. Also fails as Recall.
   /// `is_called`: as setval()'s; the number before `next` counts as given.
   Result<void> restart(uint64_t table, uint64_t next, bool is_called = true);
+  /// No gateway gives a number up to `last` once it has returned. Unlike restart(), it never goes back. Also fails as Recall.
+  Result<void> advance(uint64_t table, int64_t last);
   /// The `next` of the last restart, if that was not called and nobody has drawn since. Two metadata requests at most.
   Result<std::optional<uint64_t>> uncalled(uint64_t table);
   /// Another gateway may have restarted any sequence. Makes no request.

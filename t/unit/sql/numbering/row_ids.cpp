@@ -221,6 +221,20 @@ TEST_CASE("numbers: a restart voids the blocks of others, and asks them only if 
   CHECK(*own.next(7, true) > 5);
 }
 
+TEST_CASE("numbers: an advance voids the blocks of others, and never goes back") {
+  ddb::test::MemoryMeta meta;
+  ddb::test::MemoryKv kv;
+  RowIds other{meta, kv, 2};
+  RowIds own{meta, kv, 1, {}, [&] { return other.doubt_blocks(), ddb::Result<void>{}; }};
+  CHECK(*other.next(7, true) == 1);
+  REQUIRE(own.advance(7, 100));
+  CHECK(*other.next(7, true) == 101);
+  REQUIRE(own.advance(7, 5));
+  CHECK(*other.next(7, true) > 101);
+  REQUIRE(own.advance(8, 5));
+  CHECK(*other.next(8, true) == 6);
+}
+
 TEST_CASE("numbers: an ordered course rises from turn to turn, also after long ones") {
   ddb::test::MemoryMeta meta;
   ddb::test::MemoryKv kv;
