@@ -259,8 +259,9 @@ class Partitioned(Wrapper):
             return f"{sql.without_comments(text)} PARTITION BY RANGE ({first[1]}); {partition}"
 
     def after(self, run, text, outcome):
-        if outcome.sent.endswith(" DEFAULT") and outcome.sent != text and not outcome.ours.state:
-            self.tables.add(own_name(sql.CREATED_TABLE.match(text)[1]))
+        created = sql.CREATED_TABLE.match(text)
+        if created and outcome.sent.endswith(" DEFAULT") and outcome.sent != text and not outcome.ours.state:
+            self.tables.add(own_name(created[1]))
 
 
 class BehindView(Wrapper):
