@@ -7,9 +7,9 @@ V       ?= 0
 
 CXX      ?= g++
 CXXFLAGS ?= -O2
-# g++ 12 warns of overflows in std::string that are none (GCC bugs 105329, 105651), and of values of std::expected not set.
-WARNINGS := -Wall -Wextra -Wshadow -Wno-array-bounds -Wno-restrict -Wno-stringop-overflow -Wno-stringop-overread \
-  -Wno-maybe-uninitialized
+# g++ warns wrongly of values of std::expected that are not set, and of pointers to the temporaries of a conditional expression.
+# Debian's Abseil includes <ciso646>, which has a #warning.
+WARNINGS := -Wall -Wextra -Wshadow -Wno-maybe-uninitialized -Wno-cpp $(if $(findstring clang,$(CXX)),,-Wdangling-pointer=1)
 # scripts/check sets this to -Werror. The warnings of a newer compiler must not stop a user.
 WERROR ?=
 # The same objects make programs and a shared library; with these options they are no slower for it.
@@ -28,6 +28,12 @@ ALL_CXXFLAGS += $(if $(findstring clang,$(CXX)),,$(if $(filter x86_64-%,$(shell 
 COMPILE := GLIBC_TUNABLES=glibc.malloc.hugetlb=1 CCACHE_SLOPPINESS=pch_defines,time_macros $(shell command -v ccache) $(CXX)
 # By default, g++ spends a tenth of its time collecting garbage.
 COMPILE += $(if $(findstring clang,$(CXX)),,-fpch-preprocess --param ggc-min-heapsize=700000)
+# Only what compiles needs the compiler: `make html` and `make clean` do not.
+GCC_MIN   := 16
+GCC_MAJOR := $(if $(findstring clang,$(CXX)),$(GCC_MIN),$(shell $(CXX) -dumpversion 2>/dev/null | cut -d . -f 1))
+ifneq ($(shell [ 0$(GCC_MAJOR) -ge $(GCC_MIN) ] || echo older),)
+COMPILE = $(error ddb needs GCC $(GCC_MIN) or later, but $(CXX) is $(or $(GCC_MAJOR),missing): install it, and put it first in PATH or name it in CXX)
+endif
 # Which files are compiled apart from their folder: edited, none or all (scripts/compile-units). The last shows a missing #include.
 SINGLY ?= edited
 # A tenth more transactions than with the allocator of glibc. Sanitizers bring their own.
@@ -175,7 +181,7 @@ endif
 # function, the linker keeps the first, however slow it is.
 $(call objects,libshared/console tools/ddb-console tools/ddb-status): private ALL_CXXFLAGS += $(if $(filter -O2,$(CXXFLAGS)),-Og)
 
-# At -O2, g++ 12 leaves loops of unknown length as they are.
+# At -O2, g++ vectorizes only loops that need no test at run time.
 $(call objects,libshared/batch): private ALL_CXXFLAGS += -ftree-vectorize
 
 $(BUILD)/libddbcore.a: $(call layers,$(CORE_DIRS))

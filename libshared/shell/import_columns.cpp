@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <functional>
 #include <utility>
 
 #include "cli/spelling.hpp"
@@ -126,7 +127,7 @@ void ImportColumns::fit(Record& record, const ImportReading& reading) {
   auto& fields = record.fields;
   const size_t had = fields.size();
   // Without names nobody has said whether those that are computed have a field.
-  if (!std::exchange(named_, true) && had != columns_.size()) std::erase_if(columns_, &Column::computed);
+  if (!std::exchange(named_, true) && had != columns_.size()) std::erase_if(columns_, std::mem_fn(&Column::computed));
   if (reading.as_shell && had != columns_.size()) {
     reading.tell(record.line, fmt::format("expected {} columns but found {} - {}", columns_.size(), had,
                                           had < columns_.size() ? "filling the rest with NULL" : "extras ignored"));

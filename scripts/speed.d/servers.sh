@@ -146,5 +146,6 @@ release_programs() {
 	mkdir -p "$top/build-speed/$commit"
 	git -C "$top" archive "$commit" | tar -x -C "$top/build-speed/$commit"
 	# shellcheck disable=SC2086  # words on purpose
-	make -C "$top/build-speed/$commit" --jobs="$(nproc)" $targets >"$work/make" 2>&1 || fail 69 "$1 does not build: $(grep -m 1 -i error "$work/make")"
+	make -C "$top/build-speed/$commit" --jobs="$(nproc)" CXX="$("$top/scripts/compiler-of" "$top/build-speed/$commit")" $targets \
+		>"$work/make" 2>&1 || fail 69 "$1 does not build: $(grep -m 1 -i error "$work/make")"
 }
