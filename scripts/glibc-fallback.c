@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 void arc4random_buf(void* buffer, size_t size) {
-  const size_t piece_max = 256;  // of getentropy()
+  constexpr size_t piece_max = 256;  // of getentropy()
   for (size_t done = 0; done < size; done += piece_max)
     if (getentropy((char*)buffer + done, size - done < piece_max ? size - done : piece_max) != 0) abort();
 }
@@ -24,16 +24,15 @@ struct search {
   struct dl_find_object* result;
 };
 
-static int search_object(struct dl_phdr_info* object, size_t size, void* data) {
-  (void)size;
+static int search_object(struct dl_phdr_info* object, size_t, void* data) {
   const struct search* search = data;
-  int contains = 0;
-  *search->result = (struct dl_find_object){0};
+  bool contains = false;
+  *search->result = (struct dl_find_object){};
   for (int i = 0; i < object->dlpi_phnum; ++i) {
     const ElfW(Phdr)* segment = &object->dlpi_phdr[i];
     char* start = (char*)(object->dlpi_addr + segment->p_vaddr);  // NOLINT(performance-no-int-to-ptr): ELF gives numbers
     if (segment->p_type == PT_GNU_EH_FRAME) search->result->dlfo_eh_frame = start;
-    if (segment->p_type == PT_LOAD && search->address >= start && search->address < start + segment->p_memsz) contains = 1;
+    if (segment->p_type == PT_LOAD && search->address >= start && search->address < start + segment->p_memsz) contains = true;
   }
   return contains;
 }
