@@ -1,6 +1,7 @@
 #include "shell/completion.hpp"
 
 #include <doctest/doctest.h>
+#include <unistd.h>
 
 #include <filesystem>
 #include <fstream>

@@ -136,7 +136,7 @@ class MemoryKv final : public env::Kv {
         kv_.counters_.rows += value != nullptr;
         values.push_back(value == nullptr ? std::nullopt : std::optional{*value});
       }
-      count(keys.front(), values.size(), values.size());
+      count(keys.empty() ? Bytes{} : keys.front(), values.size(), values.size());
       return values;
     }
 
