@@ -18,7 +18,7 @@ older=':!libshared/sql/schema/foreign_key.cpp :!libshared/sql/execute/plan.cpp :
 	:!libshared/pg/protocol/copy_in.cpp :!libshared/pg/type/zone.cpp :!libshared/pg/type/zone.hpp :!libshared/shell/dump.cpp'
 last=7e7fb9ab
 git -C "$top" cat-file -e "$last^{commit}" 2>/dev/null || test_skip_all 'no history: it is not a clone'
-clang_tidy=$(command -v clang-tidy-19) || test_skip_all 'no clang-tidy 19, the first that knows std::expected'
+clang_tidy=$(command -v clang-tidy-22) || test_skip_all 'no clang-tidy 22, which can read the library of GCC 16'
 
 # shellcheck disable=SC2086 # a list
 git -C "$top" diff --find-renames=30% --diff-filter=A --name-only "$first" -- 'scripts/*.c' '*.cpp' '*.hpp' $older | sort >new
@@ -53,9 +53,12 @@ filter="[$(sed 's/.*/{"name":"&"}/' new | paste -sd ,)]"
 
 export GLIBC_TUNABLES=glibc.malloc.hugetlb=1 # fewer page faults
 
+# By itself, clang takes the library of Debian's compiler.
+library=$(${CXX:-g++} -xc++ -E -v /dev/null 2>&1 | sed -n 's,^ \(/.*/c++\(/.*\)\{0\,1\}\)$,-isystem \1,p')
+
 # lint FILE [LINE-FILTER]
 lint() {
-	case $1 in *.c) flags=-xc ;; *) flags=$(cat "$top/compile_flags.txt") ;; esac
+	case $1 in *.c) flags='-xc -std=c23' ;; *) flags="$(cat "$top/compile_flags.txt") -nostdinc++ $library" ;; esac
 	# shellcheck disable=SC2086  # words on purpose
 	(cd "$top" && "$clang_tidy" --quiet --header-filter='.*' --line-filter="${2-[]}" --config-file=.clang-tidy "$1" -- $flags 2>"$trash/lint.err") ||
 		{ cat "$trash/lint.err"; false; }

@@ -22,7 +22,7 @@ class DeclaredRelations {
   using Provide = std::function<void(sqlite3*, const std::string&)>;
 
   explicit DeclaredRelations(ReadContext& context);
-  ~DeclaredRelations() { forget_tables(); }
+  ~DeclaredRelations() { forget_tables(); }  // NOLINT(bugprone-exception-escape): it calls at() only after contains()
 
   void provide_by(Provide provide) { provide_ = std::move(provide); }
   /// Call it when the context has another schema.
