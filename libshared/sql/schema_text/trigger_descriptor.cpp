@@ -54,12 +54,19 @@ std::vector<std::string> decode_note(const ParsedStatement& s) {
   return texts;
 }
 
+/// Releases before 0.3 have the function's steps in the body. The name tells such a trigger from a user's with a comment.
+bool is_named_for_function(const ParsedStatement& s) {
+  constexpr std::array<std::string_view, 3> endings{", insert", ", update", ", delete"};
+  return !s.head.object.empty() &&
+         std::ranges::any_of(endings, [&](std::string_view ending) { return s.head.object.back().ends_with(ending); });
+}
+
 std::optional<FunctionTrigger> decode_function(const ParsedStatement& s) {
   for (size_t i = 0; i < s.tokens.size(); ++i) {
     const auto source = s.is(i, "BEGIN") ? mark_text(gap_behind(s, i), trigger_source_begin) : std::nullopt;
     if (!source) continue;
     FunctionTrigger out{std::string{*source}};
-    if (s.at(i + 4) != cannot_run) return out;  // earlier releases have the function's steps here
+    if (s.at(i + 4) != cannot_run) return is_named_for_function(s) ? std::optional{out} : std::nullopt;
     for (size_t at = i + 6; s.symbol(at, ","); at += 4)
       out.columns.push_back({std::string{s.at(at + 1)}, std::string{s.at(at + 3)}});
     return out;

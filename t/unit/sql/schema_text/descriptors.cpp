@@ -137,6 +137,16 @@ TEST_CASE("descriptors: triggers") {
   }
 }
 
+TEST_CASE("descriptors: a comment in a trigger's body is a function's source only if ddb has named the trigger") {
+  const std::string source = "CREATE TRIGGER a AFTER DELETE ON t FOR EACH ROW EXECUTE FUNCTION f()";
+  const auto function_of = [&](const std::string& name) {
+    const std::string body = " BEGIN /* " + source + " */ DELETE FROM u; END";
+    return TriggerDescriptor::decode("CREATE TRIGGER " + quote_name(name) + " AFTER DELETE ON t" + body).function;
+  };
+  CHECK(!function_of("a"));
+  CHECK((function_of("a on t, delete") == FunctionTrigger{source}));
+}
+
 TEST_CASE("descriptors: copies and threads share one, until the text changes") {
   const View view{.name = "mood", .sql = EnumDescriptor{{"sad"}}.encode("mood")};
   const ObjectDescriptor* of_thread = nullptr;
