@@ -4,14 +4,17 @@
 
 #include <algorithm>
 #include <array>
+#include <memory>
 #include <utility>
 
+#include "sql/access/condition_template.hpp"
 #include "sql/access/harmless_conditions.hpp"
 #include "sql/access/policy_roles.hpp"
 #include "sql/access/rowid_uses.hpp"
 #include "sql/parse/assignments.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
+#include "sql/parse/schema_memo.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/syntax_tree.hpp"
@@ -39,6 +42,19 @@ std::string without_truth_words(std::string_view text) {
 }
 
 std::string read_stand_in(const std::string& object) { return object + std::string{internal::unindexed_suffix}; }
+
+/// A query that shows the examiner what a condition reads, besides a stand-in for its own row.
+struct ConditionQuery {
+  ConditionQuery(const Table& table, const PolicyReader::Condition& read)
+      : head{fmt::format("SELECT 1 FROM main.{} AS {} WHERE ", quote_name(read_stand_in(table.name)), read.alias)},
+        sql{without_truth_words(in_main(head + read.sql))} {}
+
+  std::string head;  // of `sql`, up to the condition
+  std::string sql;
+};
+
+/// By the id of the table and the text of the condition.
+using OwnRowConditions = SchemaMemo<std::pair<uint64_t, std::string>, ConditionTemplate, kept_conditions_max>;
 
 /// One of the conditions that a row has to meet.
 struct RowTest {
@@ -326,31 +342,43 @@ class Securer {
     if (!takes_step()) return {};
     const auto read = reader_.condition(schema_, table, expression, fmt::format("policy{}_", ++names_));
     if (!read) return require(std::unexpected(read.error())), "";
-    (void)found(examiner_.add_stand_in(read_stand_in(table.name), table.name));
-    const std::string head =
-        fmt::format("SELECT 1 FROM main.{} AS {} WHERE ", quote_name(read_stand_in(table.name)), read->alias);
-    const std::string query = without_truth_words(in_main(head + read->sql));
-    const std::set<Touch> touched = found(examiner_.touched_by(query));
-    require(examiner_.check_rights(touched, rights));
-    const std::string whole = secured({.s = parse_statement(query), .rights = rights, .stored = true});
+    auto known = schema_.derived<OwnRowConditions>()->of({table.id, read->sql}, [&] { return of_own_row(table, *read); });
+    if (!known) known = with_inner_policies(table, *read, rights);
     if (error_) return {};
-    const std::string sql = whole.substr(head.size());
-    const ParsedStatement s = parse_statement(sql);
-    Edits edits{sql};
+    for (const std::string& label : known->labels())
+      if (same_name(label, unquote(alias)) || same_name(label, changed_))
+        cannot("table " + table.name, "a policy needs the name " + label);
+    return known->with_alias(alias);
+  }
+
+  /// A condition that reads only its own row is the same for all roles and statements. nullptr: it may read more.
+  std::shared_ptr<const ConditionTemplate> of_own_row(const Table& table, const PolicyReader::Condition& read) {
+    const std::string stand_in = read_stand_in(table.name);
+    const ConditionQuery query{table, read};
+    if (sources_of(parse_statement(query.sql)).size() != 1 || !examiner_.add_stand_in(stand_in, table.name)) return nullptr;
+    const auto touched = examiner_.touched_by(query.sql);
+    if (!touched || !std::ranges::all_of(*touched, [&](const Touch& touch) { return touch.object == stand_in; })) return nullptr;
+    const ParsedStatement s = parse_statement(std::string_view{query.sql}.substr(query.head.size()));
+    return s.tree().root() == nullptr ? nullptr : std::make_shared<const ConditionTemplate>(s, read.alias);
+  }
+
+  /// The relations that a condition reads get their own policies. nullptr: there was an error.
+  std::shared_ptr<const ConditionTemplate> with_inner_policies(const Table& table, const PolicyReader::Condition& read,
+                                                               const Rights& rights) {
+    (void)found(examiner_.add_stand_in(read_stand_in(table.name), table.name));
+    const ConditionQuery query{table, read};
+    require(examiner_.check_rights(found(examiner_.touched_by(query.sql)), rights));
+    const std::string whole = secured({.s = parse_statement(query.sql), .rights = rights, .stored = true});
+    if (error_) return nullptr;
+    const ParsedStatement s = parse_statement(std::string_view{whole}.substr(query.head.size()));
     require_tree(s);
-    for (const SyntaxNode& node : s.tree().nodes()) {
-      const size_t label = node.is(NodeKind::source) ? node.token : qualifier_of(node);
-      if (label == SyntaxNode::no_token) continue;
-      if (same_name(s.name(label), unquote(alias)) || same_name(s.name(label), changed_))
-        cannot("table " + table.name, "a policy needs the name " + s.name(label));
-      if (s.at(label) == read->alias) edits.replace(s.tokens[label].offset, s.tokens[label].end(), alias);
-    }
-    return edits.apply();
+    return error_ ? nullptr : std::make_shared<const ConditionTemplate>(s, read.alias);
   }
 
   // Changes.
 
   /// Returns the table whose policies a change of this one has to meet.
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the target belongs to the schema
   const Table& governing(const Table& target) const { return partition_ ? *partition_ : target; }
 
   /// A stand-in has no indexes, so an upsert names none.

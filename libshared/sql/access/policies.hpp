@@ -11,6 +11,7 @@
 // if it touches a restricted table all the same.
 #pragma once
 
+#include <cstddef>
 #include <optional>
 #include <set>
 #include <string>
@@ -20,6 +21,9 @@
 #include "sql/access/authorizer.hpp"
 
 namespace ddb::sql {
+
+/// So many conditions of policies are kept with one version of the schema. An UPDATE needs four for each policy.
+constexpr size_t kept_conditions_max = 1024;
 
 /// Policies are in PostgreSQL's words, which only its clients' sessions can read. Their connections have raise_error(message, SQLSTATE).
 class PolicyReader {

@@ -11,24 +11,22 @@
 
 namespace ddb::sql {
 
-/// For Schema::derived(), so a value must not own the schema. It keeps the values in use, and a few others. Thread-safe.
-template <class Key, class Kept>
+/// For Schema::derived(), so a value must not own the schema. It keeps the values in use, and `unused_max` others. Thread-safe.
+template <class Key, class Kept, size_t unused_max = 8>
 class SchemaMemo {
  public:
   explicit SchemaMemo(const Schema&) {}
 
-  /// `make()` returns a shared pointer, and must not suspend.
+  /// `make()` returns a shared pointer, which may be nullptr, and must not suspend.
   std::shared_ptr<const Kept> of(const Key& key, const auto& make) const {
     const std::scoped_lock lock{mutex_};
     for (const auto& [known, value] : entries_)
       if (known == key) return value;
-    if (entries_.size() >= unused_max) std::erase_if(entries_, [](const auto& entry) { return entry.second.use_count() == 1; });
+    if (entries_.size() >= unused_max) std::erase_if(entries_, [](const auto& entry) { return entry.second.use_count() <= 1; });
     return entries_.emplace_back(key, make()).second;
   }
 
  private:
-  static constexpr size_t unused_max = 8;
-
   mutable std::mutex mutex_;
   mutable std::vector<std::pair<Key, std::shared_ptr<const Kept>>> entries_;
 };

@@ -197,6 +197,39 @@ TEST_CASE("SE13: a policy calls no function of a third role") {
   CHECK(rows(notes, "SELECT body FROM note").starts_with("E 0A000"));
 }
 
+TEST_CASE("SE13: a policy that has been bound follows its functions' owners, and its own changes") {
+  Notes notes;
+  int runs = 0;
+  const auto seen = [&] { return rows(notes, "SET ROLE ada; SELECT count(*) FROM note WHERE id > -" + std::to_string(++runs)); };
+  const auto after = [&](const std::string& change) {
+    REQUIRE(does(notes, "RESET ROLE; " + change));
+    return seen();
+  };
+  CHECK(seen() == "1");
+  CHECK(after("CREATE ROLE root SUPERUSER; SET ROLE root; CREATE FUNCTION shown(int) RETURNS boolean LANGUAGE sql "
+              "AS 'SELECT true'; CREATE POLICY hers ON note USING (shown(id))") == "2");
+  CHECK(after("ALTER ROLE root NOSUPERUSER").starts_with("E 0A000"));
+  CHECK(after("ALTER FUNCTION shown(int) OWNER TO boss") == "2");
+  CHECK(after("CREATE OR REPLACE FUNCTION shown(int) RETURNS boolean LANGUAGE sql AS 'SELECT false'") == "1");
+  CHECK(after("BEGIN; ALTER POLICY own ON note USING (false)") == "0");
+  CHECK(after("ROLLBACK") == "1");
+  CHECK(after("SET app.who = 'eve'") == "0");
+}
+
+TEST_CASE("SE13: the tables that a policy reads are checked for each role, also after another has used it") {
+  Notes notes;
+  REQUIRE(
+      does(notes,
+           "RESET ROLE; CREATE ROLE bob; GRANT SELECT ON note TO bob; CREATE TABLE share (id int, who text); "
+           "INSERT INTO share VALUES (2, 'ada'); GRANT SELECT ON share TO ada; ALTER TABLE share ENABLE ROW LEVEL SECURITY; "
+           "CREATE POLICY hers ON share TO ada USING (true); CREATE POLICY shared ON note USING (id IN (SELECT id FROM share))"));
+  CHECK(rows(notes, "SET ROLE ada; SELECT count(*) FROM note") == "2");
+  CHECK(notes.refuses("SET ROLE bob; SELECT count(*) FROM note"));
+  REQUIRE(does(notes, "RESET ROLE; GRANT SELECT ON share TO bob"));
+  CHECK(rows(notes, "SET ROLE ada; SELECT count(*) FROM note") == "2");
+  CHECK(rows(notes, "SET ROLE bob; SELECT count(*) FROM note") == "1");
+}
+
 TEST_CASE("SE13: a definition sees all rows, also under FORCE ROW LEVEL SECURITY") {
   Notes notes;
   REQUIRE(does(notes, "SET ROLE boss; ALTER TABLE note FORCE ROW LEVEL SECURITY"));
