@@ -72,45 +72,35 @@ Error Coordinator::Obstacle::as_error() const {
 Coordinator::Coordinator(const Options& options)
     : ranges_{options.ranges != nullptr ? *options.ranges : static_cast<const Ranges&>(one_range_)},
       options_{options},
-      read_ts_{options.read_ts},
       isolation_{options.isolation},
       spans_{options.read_spans_max},
       validated_{options.read_spans_max},
-      begun_{options.read_ts || options.goes_on},  // a given timestamp is of something larger, too
-      read_ts_given_{options.read_ts},
-      choosing_{options.read_ts && options.newest} {}
+      begun_{options.read_ts || options.goes_on} {}  // a given timestamp is of something larger, too
 
 Effects Coordinator::take() {
   if (!cache_hits_.empty())
     for (auto& [id, reply] : std::exchange(cache_hits_, {})) read_answered(id, std::move(reply));
   Effects out = std::exchange(effects_, {});
+  const WantedTimestamp::Notice notice = wanted_.take_notice();
+  out.want_timestamp = notice.want_timestamp;
+  out.known_above = notice.known_above;
+  out.spare_will_do = notice.spare_will_do;
   out.sends = calls_.take();
   return out;
 }
 
 bool Coordinator::has_effects() const {
-  return effects_.want_timestamp || calls_.has_sends() || !effects_.reads.empty() || effects_.outcome || !cache_hits_.empty();
-}
-
-void Coordinator::want_timestamp(Timestamp known_above) {
-  if (std::exchange(timestamp_wanted_, true)) return;
-  effects_.want_timestamp = true;
-  effects_.known_above = known_above;
+  return wanted_.has_notice() || calls_.has_sends() || !effects_.reads.empty() || effects_.outcome || !cache_hits_.empty();
 }
 
 Timestamp Coordinator::highest_used() const {
   const Timestamp locks = attempt_ ? attempt_->min_commit_ts().prev() : Timestamp{};
-  return std::max({read_ts_, latest_read_, now_since_.value_or(Timestamp{}), id_.id, id_.c0, locks});
-}
-
-Timestamp Coordinator::oldest_ts() const {
-  if (current_ && choosing_) return {};
-  return isolation_ == env::Isolation::read_committed && id_.id ? id_.id : read_ts_;
+  return std::max({timeline_.highest(), c0_, locks});
 }
 
 void Coordinator::timestamp(Result<Timestamp> ts, Timestamp latest) {
-  if (!std::exchange(timestamp_wanted_, false)) return;  // given up
-  if (std::exchange(is_timestamp_stale_, false) && phase_ == Phase::open) return reads_.empty() ? void() : want_timestamp();
+  if (!wanted_.end()) return;  // given up
+  if (wanted_.take_stale() && phase_ == Phase::open) return reads_.empty() ? void() : wanted_.ask();
   latest_ = latest;
   switch (phase_) {
     case Phase::starting: return ts ? start_attempt(*ts) : finish(std::unexpected(std::move(ts.error())));
@@ -123,15 +113,15 @@ void Coordinator::timestamp(Result<Timestamp> ts, Timestamp latest) {
     while (!reads_.empty()) finish_read(reads_.begin()->first, std::unexpected(ts.error()));
     return;
   }
-  if (!id_.id) id_.id = *ts;
-  if (now_since_) return settle_now(*ts);
-  read_ts_ = *ts;
+  timeline_.offer_id(*ts);
+  if (timeline_.now_since()) return settle_now(*ts);
+  timeline_.move_to(*ts);
   send_waiting_reads();
 }
 
 void Coordinator::spare_timestamp(Timestamp spare, Timestamp latest) {
-  if (!timestamp_wanted_) return;  // given up
-  DDB_ASSERT(phase_ == Phase::starting && !id_.id);
+  if (!wanted_.is_wanted()) return;  // given up
+  DDB_ASSERT(phase_ == Phase::starting && !timeline_.id());
   c0_is_spare_ = true;
   timestamp(spare, latest);
 }
@@ -143,9 +133,7 @@ void Coordinator::settle_now(Timestamp at) {
     if (statement != statement_) return;
     moving_ = false;
     if (phase_ != Phase::open) return;
-    read_ts_ = valid;
-    current_.reset();
-    now_since_.reset();
+    timeline_.settle_at(valid);
     send_waiting_reads();
   };
   const auto failed = [this, statement = statement_](const Error& error) {
@@ -153,8 +141,10 @@ void Coordinator::settle_now(Timestamp at) {
     moving_ = false;
     while (phase_ == Phase::open && !reads_.empty()) finish_read(reads_.begin()->first, std::unexpected(error));
   };
-  if (!current_) return validate_reads(*now_since_, at, [passed, at] { passed(at); }, failed);
-  current_->find_bound(calls_, ranges_, *now_since_, at, [passed, failed](Result<Timestamp> bound) { bound ? passed(*bound) : failed(bound.error()); });
+  const Timestamp since = *timeline_.now_since();
+  const CurrentReads* current = timeline_.current();
+  if (current == nullptr) return validate_reads(since, at, [passed, at] { passed(at); }, failed);
+  current->find_bound(calls_, ranges_, since, at, [passed, failed](Result<Timestamp> bound) { bound ? passed(*bound) : failed(bound.error()); });
 }
 
 void Coordinator::reply(uint64_t token, RangeReply reply) {
@@ -169,7 +159,7 @@ void Coordinator::give_up() {
   for (const auto& [id, read] : reads_)
     if (read.lock != env::LockMode::none && read.guess == Guess::no) locked.add(read.key);  // or has its place there
   if (row_call_ != 0) locked.add(row_awaited_);
-  timestamp_wanted_ = false;
+  wanted_.end();
   moving_ = false;
   while (!reads_.empty()) {
     const auto& [id, read] = *reads_.begin();
@@ -184,7 +174,7 @@ void Coordinator::give_up() {
   if (phase == Phase::committing && !attempt_) {
     finish(std::unexpected(uncertainty(obstacle_ ? obstacle_->as_error() : trouble.why, in_doubt_ || trouble.in_doubt)));
   }
-  effects_.want_timestamp = false;
+  wanted_.withdraw_notice();
   calls_.clear();
   keeping_.clear();
   locked_ = std::move(locked);  // for leave(), which is yet to come
@@ -202,9 +192,7 @@ uint64_t Coordinator::read_now(Bytes key, bool asked) {
   proto::ReadRequest request;
   request.keys = {key};
   const bool is_near = !asked && (ranges_.reads_near(key) || (cache() != nullptr && cache()->knows(key)));
-  if (has_read_ || read_ts_ || is_near || snapshot_ != env::Snapshot::fresh) return read(std::move(key), std::move(request));
-  has_read_ = true;
-  current_.reset();
+  if (is_near || !timeline_.begin_read_now()) return read(std::move(key), std::move(request));
   reads_[++last_read_] = {.key = std::move(key), .request = std::move(request), .validated = validates_};
   send_read(last_read_);
   return last_read_;
@@ -212,15 +200,14 @@ uint64_t Coordinator::read_now(Bytes key, bool asked) {
 
 Coordinator::ReadId Coordinator::add_read(Bytes key, proto::ReadRequest&& request, env::LockMode lock, Guess guess) {
   DDB_ASSERT(phase_ == Phase::open);
-  if (current_ && !has_read_) read_ts_ = current_->known(), choosing_ = true;
-  if (!std::exchange(has_read_, true) && snapshot_ != env::Snapshot::fresh) read_ts_ = latest_read_;
+  timeline_.begin_read();
   const ReadId id = ++last_read_;
   Read& added = reads_.try_emplace(id, std::move(key), std::move(request), lock).first->second;
   added.validated = validates_;
   added.cells = cells_;
   if (guess != Guess::no) reads_.at(id).guess = guess;
   if (moving_) return id;
-  read_ts_ ? send_read(id) : want_timestamp();
+  timeline_.read_ts() ? send_read(id) : wanted_.ask();
   return id;
 }
 
@@ -236,21 +223,17 @@ void Coordinator::drop(ReadId id) {
 
 void Coordinator::send_read(ReadId id) {
   Read& read = reads_.at(id);
-  if (now_since_) return void(read.call = 0);  // settle_now() sends it
-  if (choosing_ && chooser_ != 0 && chooser_ != id) return;
-  if (choosing_) chooser_ = id;
-  const bool lacks_id = read.lock != env::LockMode::none && !id_.id;  // its leader has taken its timestamp (P20)
-  if (lacks_id || ((reuses_snapshot() || current_) && !leader_can_confirm(read))) {
+  if (timeline_.now_since()) return void(read.call = 0);  // settle_now() sends it
+  if (!timeline_.takes_turn(id)) return;
+  const bool lacks_id = read.lock != env::LockMode::none && !timeline_.id();  // its leader has taken its timestamp (P20)
+  if (lacks_id || (timeline_.needs_confirmation() && !leader_can_confirm(read))) {
     read.call = 0;
     return moving_ ? void() : end_reuse();
   }
-  read.request.wants_newest = reuses_snapshot();
-  read.request.wants_current = current_.has_value();
-  read.request.newest = choosing_;
-  read.request.read_ts = read_ts_;
+  timeline_.stamp(read.request);
   const bool locks = read.lock != env::LockMode::none;
   if (locks) {
-    read.request.update_id = id_.id;
+    read.request.update_id = timeline_.id();
     read.request.holds_turns = !locked_.empty();
     read.request.lock = read.lock;
     read.request.number = ++lock_requests_;
@@ -259,11 +242,11 @@ void Coordinator::send_read(ReadId id) {
     read.request.is_leased = options_.leases_locks;
     read.request.sees_holders = options_.proves_locks && isolation_ == env::Isolation::read_committed;
   }
-  if (read.request.parts > 0) read.request.index = indexes_.find(*read.request.scan, read_ts_);
+  if (read.request.parts > 0) read.request.index = indexes_.find(*read.request.scan, timeline_.read_ts());
   // It has passed, or E1, or F15.
-  read.request.anywhere = (read_ts_given_ || ranges_.reads_near(read.key) || read.request.index) && !locks && read_ts_;
-  if (read.request.anywhere && proto::asks_for_recent_changes(read.request.select, read_ts_)) read.request.anywhere = false;  // J4
-  if (read_ts_given_) read.request.postponed = recovery_.postponed();  // J3
+  read.request.anywhere = (timeline_.is_given() || ranges_.reads_near(read.key) || read.request.index) && !locks && timeline_.read_ts();
+  if (read.request.anywhere && proto::asks_for_recent_changes(read.request.select, timeline_.read_ts())) read.request.anywhere = false;  // J4
+  if (timeline_.is_given()) read.request.postponed = recovery_.postponed();  // J3
   if (read.guess != Guess::no) prefetched_.note_sent(read.request);
   else if (!prefetched_.empty() && answers_from_prefetched(id, read)) return;
   if (auto hit = cache() != nullptr ? cache()->find(read.key, read.request) : std::nullopt) {
@@ -280,10 +263,10 @@ uint64_t Coordinator::prefetch(std::vector<Bytes> keys, env::Lock mode, bool may
 
 /// PF3: a lock cannot be made weaker again, so no guess makes one stronger. A repetition keeps all locks of its last attempt anyway (K13).
 std::optional<env::Lock> Coordinator::lock_to_prefetch(const env::KeyGuess& guess) const {
-  if (read_ts_given_ || (cache() != nullptr && cache()->knows(guess.key))) return std::nullopt;
+  if (timeline_.is_given() || (cache() != nullptr && cache()->knows(guess.key))) return std::nullopt;
   const bool is_weakest = guess.lock.mode <= env::LockMode::key_share && guess.lock.absent == env::LockMode::none;
   const bool may_lock = is_weakest || has_taken_locks_ || !locked_.keys().contains(guess.key);
-  const Timestamp at = has_read_ || snapshot_ != env::Snapshot::shared ? read_ts_ : latest_read_;
+  const Timestamp at = timeline_.prefetch_ts();
   return may_lock ? prefetched_.lock_to_fetch(guess, at) : prefetched_.lock_to_fetch({guess.key}, at);
 }
 
@@ -324,28 +307,21 @@ void Coordinator::send_waiting_reads() {
 
 /// P16, P20. With a fresh timestamp, a near replica or the cache would spare the trip to the leader.
 bool Coordinator::leader_can_confirm(const Read& read) const {
-  const bool fits = current_ ? read.lock == env::LockMode::none && current_->admits(read.request) : !read.request.scan && !read.request.keys.empty();
+  const CurrentReads* current = timeline_.current();
+  const bool fits = current ? read.lock == env::LockMode::none && current->admits(read.request) : !read.request.scan && !read.request.keys.empty();
   if (!fits || ranges_.reads_near(read.key)) return false;
   return cache() == nullptr || !cache()->knows(read.key);
 }
 
 /// P16: all reads that are under way start again at a fresh timestamp, once K2 has validated the answered ones there.
 void Coordinator::end_reuse() {
-  snapshot_ = env::Snapshot::fresh;
-  if (current_ && (choosing_ || !has_read_)) forget_current();
-  if (!read_ts_) return;
-  now_since_ = std::exchange(read_ts_, {});
+  if (!timeline_.end_reuse()) return;
   moving_ = !reads_.empty();
-  if (moving_) want_timestamp();
+  if (moving_) wanted_.ask();
 }
 
 void Coordinator::read_current(Timestamp known) {
-  if (known && !has_read_ && !read_ts_ && !id_.id && !latest_read_ && !timestamp_wanted_) current_.emplace(known);
-}
-
-void Coordinator::forget_current() {
-  if (current_) choosing_ = false, chooser_ = 0;
-  current_.reset();
+  if (!wanted_.is_wanted()) timeline_.read_current(known);
 }
 
 /// Reads change nothing that a repetition could double: they are repeated until someone answers.
@@ -367,7 +343,7 @@ void Coordinator::read_answered(ReadId id, RangeReply&& reply) {
   if (const auto* way = std::get_if<proto::GiveWay>(&reply)) return must_wait(id, *way);
   if (read->second.request.wants_current && is_unconfirmed(reply)) {
     read->second.call = 0;
-    if (!moving_) current_ ? end_reuse() : send_read(id);
+    if (!moving_) timeline_.current() ? end_reuse() : send_read(id);
     return;
   }
   if (auto* error = std::get_if<Error>(&reply)) return finish_read(id, std::unexpected(std::move(*error)));
@@ -377,7 +353,7 @@ void Coordinator::read_answered(ReadId id, RangeReply&& reply) {
     return finish_read(id, std::unexpected(bad_reply()));
   begun_ = true;
   if (cache() != nullptr && !done->from_cache) cache()->learn(read->second.key, asked, *done);
-  if (choosing_) return choose(id, std::move(*done));
+  if (timeline_.is_choosing()) return choose(id, std::move(*done));
   if (!done->busy.empty() && std::exchange(read->second.waits_later, false)) {  // PF2
     discard_prefetched();
     read->second.request.waits = true;
@@ -388,7 +364,7 @@ void Coordinator::read_answered(ReadId id, RangeReply&& reply) {
     circle_.end();
     note_locked(std::span{asked.keys}.first(asked.keys.size() - done->busy.size()));
   }
-  if (DDB_KEEPS("R6") && (moving_ || asked.read_ts != read_ts_)) {  // from before read_ts moved, or amid that: it is read again
+  if (DDB_KEEPS("R6") && (moving_ || asked.read_ts != timeline_.read_ts())) {  // from before read_ts moved, or amid that: it is read again
     read->second.call = 0;
     if (!moving_) send_read(id);
     return;
@@ -397,8 +373,8 @@ void Coordinator::read_answered(ReadId id, RangeReply&& reply) {
     read->second.call = 0;
     return end_reuse();
   }
-  if (!read_ts_) now_since_ = done->read_ts;
-  const bool moves = read_ts_ && done->read_ts > read_ts_;
+  if (!timeline_.read_ts()) timeline_.note_read_now(done->read_ts);
+  const bool moves = timeline_.read_ts() && done->read_ts > timeline_.read_ts();
   if (moves && guess == Guess::fixed) return finish_read(id, proto::ReadReply{});
   if (moves && guess == Guess::no && DDB_KEEPS("PF1")) discard_prefetched();
   if (moves && read->second.lock != env::LockMode::none) contended_ = read->second.key;
@@ -407,25 +383,21 @@ void Coordinator::read_answered(ReadId id, RangeReply&& reply) {
 
 /// X2: another one tells the time.
 void Coordinator::leave_choice(ReadId id) {
-  if (!choosing_ || id != chooser_) return;
-  chooser_ = 0;
-  send_waiting_reads();
+  if (timeline_.leave_choice(id)) send_waiting_reads();
 }
 
-/// X2. Older programs read at the least.
+/// X2.
 void Coordinator::choose(ReadId id, proto::ReadReply reply) {
-  choosing_ = false;
-  read_ts_ = std::max(read_ts_, reply.read_ts);
-  if (reply.is_fresh) current_.reset();
+  timeline_.choose(reply);
   take_read(id, std::move(reply));
   send_waiting_reads();
 }
 
 void Coordinator::take_read(ReadId id, proto::ReadReply&& reply) {
   const Read& read = reads_.at(id);
-  if (current_) current_->note(read.request, reply);
+  timeline_.note_confirmed(read.request, reply);
   if (read.guess != Guess::no) {
-    prefetched_.note_reply(read.request, std::move(reply), read_ts_);
+    prefetched_.note_reply(read.request, std::move(reply), timeline_.read_ts());
     return finish_read(id, proto::ReadReply{});
   }
   note_spans(read, reply);
@@ -444,7 +416,7 @@ void Coordinator::move_reads(ReadId id, proto::ReadReply reply) {
     if (statement != statement_) return;
     moving_ = false;
     if (phase_ != Phase::open) return;
-    read_ts_ = at;
+    timeline_.move_to(at);
     if (reads_.contains(id)) take_read(id, proto::ReadReply{reply});
     send_waiting_reads();
   };
@@ -455,7 +427,7 @@ void Coordinator::move_reads(ReadId id, proto::ReadReply reply) {
     if (reads_.contains(id)) finish_read(id, std::unexpected(std::move(error)));
     send_waiting_reads();
   };
-  validated ? passed() : validate_reads(read_ts_, at, passed, failed);
+  validated ? passed() : validate_reads(timeline_.read_ts(), at, passed, failed);
 }
 
 /// K16: all that was read, if that is a few single keys; else none.
@@ -483,7 +455,7 @@ void Coordinator::validate_reads(Timestamp since, Timestamp at, std::function<vo
 void Coordinator::validate(Timestamp since, Timestamp at, std::vector<env::KeySpan> spans, std::function<void()> passed,
                            std::function<void(Error)> failed) {
   if (!DDB_KEEPS("K2")) return passed();
-  txn::validate(calls_, ranges_, {{id_.id, at}, since, at, std::move(spans), steps_, cache()},
+  txn::validate(calls_, ranges_, {{timeline_.id(), at}, since, at, std::move(spans), steps_, cache()},
                 {.passed = std::move(passed), .failed = std::move(failed),
                  .met = [this](const proto::Locked& locked, std::function<void()> again) { recovery_.clear_away(locked, std::move(again)); }});
 }
@@ -491,30 +463,24 @@ void Coordinator::validate(Timestamp since, Timestamp at, std::vector<env::KeySp
 void Coordinator::next_statement(bool again) {
   DDB_ASSERT(phase_ == Phase::open);
   DDB_ASSERT(reads_.empty());
-  snapshot_ = env::Snapshot::fresh;
-  if (isolation_ != env::Isolation::read_committed || !has_read_ || read_ts_given_) return;
+  timeline_.reset_snapshot();
+  if (isolation_ != env::Isolation::read_committed || !timeline_.has_read() || timeline_.is_given()) return;
   if (again) discard_prefetched();
-  forget_current();
   ++statement_;  // a failed statement may leave a validation or a request for a timestamp behind
   moving_ = false;
-  is_timestamp_stale_ = timestamp_wanted_;
-  const Timestamp read_ts = now_since_.value_or(read_ts_);
+  wanted_.mark_stale();
+  const Timestamp read_ts = timeline_.end_statement();
   again ? statements_.repeat() : statements_.end(read_ts);
   again ? checks_.repeat_statement() : checks_.end_statement(read_ts);
   const bool has_locks = proofs_.has_locks() || has_unprovable_lock_;  // K21: also those that this statement has taken
   if (!again && (reads_under_locks_ || (has_locks && DDB_KEEPS("K21.first")))) proofs_.note_reads(spans_.spans(), read_ts);
   if (!again) reads_under_locks_ = has_locks;
-  latest_read_ = std::max(latest_read_, read_ts);
   spans_ = SpanSet{options_.read_spans_max};
-  has_read_ = false;
-  now_since_.reset();
-  read_ts_ = {};
 }
 
 void Coordinator::choose_snapshot(env::Snapshot source) {
-  if (source == env::Snapshot::fresh) return reuses_snapshot() || current_ ? end_reuse() : void();
-  const bool has_earlier = isolation_ == env::Isolation::read_committed && latest_read_ && id_.id && !read_ts_given_;
-  if (has_earlier && !has_read_ && !timestamp_wanted_) snapshot_ = source;
+  if (source == env::Snapshot::fresh) return timeline_.needs_confirmation() ? end_reuse() : void();
+  if (!wanted_.is_wanted()) timeline_.borrow_snapshot(source);
 }
 
 void Coordinator::add_reads(env::ReadSet reads) {
@@ -540,8 +506,7 @@ void Coordinator::read_anew() {
   DDB_ASSERT(reads_.empty());
   discard_prefetched();
   if (isolation_ == env::Isolation::read_committed) return next_statement(false);
-  forget_current();
-  if (read_ts_ && !read_ts_given_) now_since_ = std::exchange(read_ts_, {});
+  timeline_.read_anew();
 }
 
 /// The commit validates the span. `since` only counts at read committed, where rest_on_statements() has to follow.
@@ -563,8 +528,7 @@ void Coordinator::rest_on_statements() {
   };
   std::ranges::for_each(*writes_, rest_on);
   if (spilled_ != nullptr) std::ranges::for_each(spilled_->batches, rest_on);
-  has_read_ = static_cast<bool>(oldest);
-  read_ts_ = DDB_KEEPS("P13") ? oldest : latest_read_;
+  timeline_.rest_on(oldest);
 }
 
 /// One part after the other: there may be as many as statements.
@@ -657,8 +621,7 @@ const std::vector<env::KeySpan>& Coordinator::commit_spans() {
 void Coordinator::commit(std::vector<env::Write> writes) {
   DDB_ASSERT(phase_ == Phase::open);
   DDB_ASSERT(reads_.empty());
-  if (now_since_) read_ts_ = *std::exchange(now_since_, {});  // what else has changed since then, P3 tells
-  latest_read_ = std::max(latest_read_, read_ts_);
+  timeline_.begin_commit();
   DDB_ASSERT(spilled_ == nullptr || !writes.empty());
   discard_prefetched();
   makes_room_ = spilled_ != nullptr ? spilled_->makes_room : makes_room(writes);
@@ -666,7 +629,7 @@ void Coordinator::commit(std::vector<env::Write> writes) {
     next_statement(false);
     statements_.add_locks(writes);
   }
-  if (DDB_KEEPS("P1") && writes.empty()) return finish(latest_read_);
+  if (DDB_KEEPS("P1") && writes.empty()) return finish(timeline_.latest_read());
   for (ValidatedReads::Entry& entry : checks_.take()) {
     for (const env::KeySpan& span : entry.spans.spans()) depend_on(span, entry.since);
   }
@@ -678,12 +641,12 @@ void Coordinator::commit(std::vector<env::Write> writes) {
   if (!may_be_large) put_first(writes, contended_);
   writes_ = std::make_shared<std::vector<env::Write>>(std::move(writes));  // not const: see taken_from()
   if (isolation_ == env::Isolation::read_committed) rest_on_statements();
-  start_over(id_.id || !DDB_KEEPS("P2.c0") ? std::max(latest_read_, Timestamp{1}) : Timestamp{});
-  effects_.spare_will_do = is_blind();
+  start_over(timeline_.id() || !DDB_KEEPS("P2.c0") ? std::max(timeline_.latest_read(), Timestamp{1}) : Timestamp{});
+  wanted_.allow_spare(is_blind());
 }
 
 /// P14: nothing about it depends on a timestamp yet, and one request commits it.
-bool Coordinator::is_blind() { return !id_.id && !has_read_ && commit_spans().empty() && fits_one_request() && in_one_range({}); }
+bool Coordinator::is_blind() { return !timeline_.id() && !timeline_.has_read() && commit_spans().empty() && fits_one_request() && in_one_range({}); }
 
 /// A new attempt, at a new C0 (P2). The first one may take a C0 that the gateway has already, above the timestamp that this
 /// transaction has asked for itself and reads at: so it is above all that had ended before this one began. What others
@@ -693,19 +656,19 @@ void Coordinator::start_over(Timestamp known_above) {
   attempt_ = nullptr;
   c0_is_spare_ = false;
   phase_ = Phase::starting;
-  want_timestamp(known_above);
+  wanted_.ask(known_above);
 }
 
 void Coordinator::start_attempt(Timestamp c0) {
   // What read nothing has no snapshot to defend: it reads at C0, and its id is C0 where no older one is known.
-  const Timestamp read_ts = has_read_ ? read_ts_ : c0;
+  const Timestamp read_ts = timeline_.has_read() ? timeline_.read_ts() : c0;
   if (read_ts > c0) return finish(fail(Code::refused, "the transaction reads at a timestamp that is yet to come"));
-  if (!id_.id) id_.id = c0;
-  id_.c0 = c0;
+  timeline_.offer_id(c0);
+  c0_ = c0;
   phase_ = Phase::committing;
   in_doubt_ = false;
   unproven_.reset();
-  Validation reads{id_, read_ts, c0, commit_spans(), {}, cache()};
+  Validation reads{attempt_id(), read_ts, c0, commit_spans(), {}, cache()};
   several_ranges_ = !in_one_range(reads.spans);
   Timestamp latest = latest_;
   if (several_ranges_) {
@@ -717,10 +680,10 @@ void Coordinator::start_attempt(Timestamp c0) {
   }
   if (!several_ranges_ && fits_one_request()) {
     auto there = existence_reads_in(reads.spans);
-    const bool has_later_reads = options_.proves_locks && latest_read_ > read_ts;  // P23
+    const bool has_later_reads = options_.proves_locks && timeline_.latest_read() > read_ts;  // P23
     auto proofs = proofs_in(has_later_reads ? with_read_times(proofs_.list(), *writes_, statements_, read_ts) : proofs_.list(), *writes_, reads.spans);
     request_ = std::make_shared<RangeRequestBody>(
-        proto::CommitRequest{.attempt = id_, .read_ts = c0_is_spare_ ? proto::never_read : read_ts, .writes = taken_from(writes_),
+        proto::CommitRequest{.attempt = attempt_id(), .read_ts = c0_is_spare_ ? proto::never_read : read_ts, .writes = taken_from(writes_),
                              .read_spans = std::move(reads.spans), .latest = latest, .there = std::move(there),
                              .minds_locks = true, .makes_room = makes_room_, .proofs = std::move(proofs)});
     writes_ = {request_, &std::get<proto::CommitRequest>(*request_).writes};
@@ -738,18 +701,18 @@ bool Coordinator::renews_leases(const std::vector<env::KeySpan>& spans, const en
   std::map<Bytes, Bytes> keys;  // by the start of their range
   for (const env::KeySpan& span : spans) {
     if (env::contains(own, span)) continue;
-    if (!cache()->unchanged_until(span, read_ts_)) return false;
+    if (!cache()->unchanged_until(span, timeline_.read_ts())) return false;
     keys.try_emplace(ranges_.range_of(span.start).start, span.start);
   }
   has_renewed_ = !keys.empty();
   const auto pending = std::make_shared<size_t>(keys.size());
   for (const auto& [range, key] : keys) {
     proto::ReadRequest request;
-    request.read_ts = id_.c0;
+    request.read_ts = c0_;
     request.keys = {key};
     calls_.call(key, request, [this, request, pending](Answer answer) {
       if (const auto* reply = std::get_if<proto::ReadReply>(&answer.reply)) cache()->learn(request.keys.front(), request, *reply);
-      if (--*pending == 0 && phase_ == Phase::committing) start_attempt(id_.c0);
+      if (--*pending == 0 && phase_ == Phase::committing) start_attempt(c0_);
     });
   }
   return has_renewed_;
@@ -770,14 +733,14 @@ bool Coordinator::fits_one_request() const {
 
 /// P2: above a set number of keys there is no STAGING, nor where validation takes its time.
 std::shared_ptr<Attempt> Coordinator::make_attempt(Timestamp read_ts) {
-  AttemptPlan plan{id_, read_ts, writes_, commit_spans(), steps_, makes_room_, cache(), spilled_, proofs_.list()};
+  AttemptPlan plan{attempt_id(), read_ts, writes_, commit_spans(), steps_, makes_room_, cache(), spilled_, proofs_.list()};
   plan.sends_riders = options_.sends_riders;
   add_write_steps(plan.steps);
   Attempt::Events events{.committed = [this](Timestamp ts) { finish(ts); },
                          .failed = [this](Error error) { commit_refused(std::move(error)); },
-                         .want_timestamp = [this] { want_timestamp(); }};
+                         .want_timestamp = [this] { wanted_.ask(); }};
   if (writes_->size() <= options_.staging_keys_max && fits_one_request()) {
-    if (options_.proves_locks && latest_read_ > read_ts) plan.proofs = with_read_times(plan.proofs, *writes_, statements_, read_ts);
+    if (options_.proves_locks && timeline_.latest_read() > read_ts) plan.proofs = with_read_times(plan.proofs, *writes_, statements_, read_ts);
     return std::make_shared<StagedAttempt>(calls_, recovery_, ranges_, std::move(plan), std::move(events));
   }
   return std::make_shared<LargeAttempt>(calls_, recovery_, ranges_, std::move(plan), options_.pieces, std::move(events));
@@ -812,11 +775,11 @@ void Coordinator::commit_refused(Error error) {
   if (error.code == Code::unknown_outcome) return finish(std::unexpected(std::move(error)));  // P9: the record is gone
   if (!DDB_KEEPS("P11")) return finish(std::unexpected(std::move(error)));
   // P13: a validation from the oldest timestamp also finds changes that the transaction has seen.
-  const bool may_pass = error.code == Code::conflict && options_.proves_locks && isolation_ == env::Isolation::read_committed && has_read_;
+  const bool may_pass = error.code == Code::conflict && options_.proves_locks && isolation_ == env::Isolation::read_committed && timeline_.has_read();
   if (attempt_) return attempt_->has_prepared() || may_pass || is_unproven(error) ? settle(std::move(error)) : finish(std::unexpected(std::move(error)));
   if (in_doubt_) return settle(std::move(error));
   // Nothing of this attempt has been carried out, or ever will be.
-  if (error.code == Code::wrong_range && ++reroutes_ <= reroutes_max) return start_attempt(id_.c0);
+  if (error.code == Code::wrong_range && ++reroutes_ <= reroutes_max) return start_attempt(c0_);
   if (error.code == Code::usage && c0_is_spare_) return start_over();  // UP4
   if (!certain(error.code) && error.code != Code::wrong_range) return settle(std::move(error));
   finish(std::unexpected(std::move(error)));
@@ -827,7 +790,7 @@ void Coordinator::settle(Error reason) {
   if (attempt_) attempt_->abandon();
   phase_ = Phase::settling;
   refusal_ = std::move(reason);
-  call_ = calls_.call(anchor(), proto::SettleRequest{.attempt = id_, .anchor = anchor()},
+  call_ = calls_.call(anchor(), proto::SettleRequest{.attempt = attempt_id(), .anchor = anchor()},
                       [this](Answer answer) { settle_answered(std::move(answer.reply)); });
 }
 
@@ -858,7 +821,7 @@ void Coordinator::settled(std::optional<Timestamp> commit_ts) {
   }
   if (is_unproven(refusal_)) return attempt_ ? attempt_->resolve_locks(std::nullopt, [this](bool) { retry_unproven(); }) : retry_unproven();
   const bool cut_anew = refusal_.code == Code::wrong_range && ++reroutes_ <= reroutes_max;
-  const bool unread = refusal_.code == Code::conflict && !has_read_;
+  const bool unread = refusal_.code == Code::conflict && !timeline_.has_read();
   const bool again = cut_anew || unread || (refusal_.code == Code::usage && c0_is_spare_);
   if (!again && !may_be_repeatable()) {
     finish(std::unexpected(std::move(refusal_)));
@@ -877,7 +840,7 @@ void Coordinator::settled(std::optional<Timestamp> commit_ts) {
 
 /// A conflict at a key that was read has changed what it read; one elsewhere, or with nobody's write, may not have.
 bool Coordinator::may_be_repeatable() const {
-  if (refusal_.code != Code::conflict || read_ts_given_ || refreshes_ >= refreshes_max) return false;
+  if (refusal_.code != Code::conflict || timeline_.is_given() || refreshes_ >= refreshes_max) return false;
   return !spans_.covers(refusal_.detail);
 }
 
@@ -885,14 +848,14 @@ bool Coordinator::may_be_repeatable() const {
 void Coordinator::refresh() {
   ++refreshes_;
   phase_ = Phase::refreshing;
-  want_timestamp();
+  wanted_.ask();
 }
 
 void Coordinator::refresh_at(Timestamp fresh) {
   const auto passed = [this, fresh] {
     if (phase_ != Phase::refreshing) return;
     if (isolation_ == env::Isolation::read_committed) statements_.join(fresh);
-    read_ts_ = fresh;
+    timeline_.move_to(fresh);
     ++restarts_;
     start_over();
   };
@@ -904,7 +867,7 @@ void Coordinator::refresh_at(Timestamp fresh) {
     add_write_steps(steps_);
     return validate_statements(statements_, {}, fresh, [this, fresh, passed, failed] { validate_spilled(0, fresh, passed, failed); }, failed);
   }
-  validate_reads(read_ts_, fresh, passed, failed);
+  validate_reads(timeline_.read_ts(), fresh, passed, failed);
 }
 
 /// unknown_outcome only when it is true: not when no copy has left.
@@ -924,7 +887,7 @@ void Coordinator::postpone(Timestamp given) {
 
 void Coordinator::finish(Result<Timestamp> outcome) {
   phase_ = Phase::over;
-  timestamp_wanted_ = false;
+  wanted_.end();
   row_call_ = 0;
   leave(outcome.has_value() && !writes_->empty());
   effects_.outcome = std::move(outcome);

@@ -27,14 +27,16 @@
 #include "base/result.hpp"
 #include "proto/range.hpp"
 #include "txn/attempt.hpp"
-#include "txn/current_reads.hpp"
 #include "txn/deadlock_probe.hpp"
 #include "txn/locked_rows.hpp"
+#include "txn/options.hpp"
 #include "txn/prefetched_rows.hpp"
 #include "txn/read_indexes.hpp"
 #include "txn/span_set.hpp"
 #include "txn/statements.hpp"
+#include "txn/timeline.hpp"
 #include "txn/validated_reads.hpp"
+#include "txn/wanted_timestamp.hpp"
 
 namespace ddb::txn {
 
@@ -51,29 +53,6 @@ struct Effects {
   std::vector<Send> sends;
   std::vector<ReadDone> reads;
   std::optional<Result<Timestamp>> outcome;  // of commit(): the commit timestamp; read_ts where nothing was written
-};
-
-struct Options {
-  Timestamp read_ts{};            // zero: fresh from the oracle, at the first read
-  bool newest = false;            // or later than read_ts, as the first who answers chooses (X2)
-  env::Isolation isolation = env::Isolation::serializable;
-  size_t read_spans_max = 4'096;  // see SpanSet
-  const Ranges* ranges = nullptr; // must outlive the transaction; null: all is taken to be one range
-  size_t staging_keys_max = 1'024;  // of a transaction over several ranges; above: an explicit COMMITTED (P2)
-  // What one range gets in one request (P8), and a transaction over several at once; beyond: in pieces (LargeAttempt).
-  size_t whole_keys_max = 32'768;
-  size_t whole_bytes_max = 4 << 20;
-  PieceBounds pieces{};
-  // What was read is validated in steps of about so many rows. Beyond so many steps it is so whatever is written, with the locks there:
-  // a commit in one request validates in one step, in which its range serves nobody else.
-  size_t step_rows = 4'096;
-  size_t whole_steps_max = 64;
-  bool goes_on = false;  // with what other transactions have begun: to refuse it would waste that (U11)
-  uint64_t session = 0;  // as env::TxnOptions's
-  ReadCache* cache = nullptr;  // E6; must outlive the transaction. Not used with a given read_ts
-  bool leases_locks = false;   // K10: its row locks outlast their connection
-  bool proves_locks = true;    // K21; false: as earlier releases, for the simulator
-  bool sends_riders = false;   // P18: clearing up takes its time, so this is for processes that go on running
 };
 
 /// Others have locked the key.
@@ -111,10 +90,10 @@ class Coordinator {
   std::optional<env::Lock> lock_to_prefetch(const env::KeyGuess& guess) const;
   const PrefetchedRows& prefetched() const { return prefetched_; }
   /// As env::KvTxn. Discarding also ends the guesses that are under way.
-  bool has_prefetched() const { return prefetched_.has_rows_at(has_read_ ? read_ts_ : latest_read_); }
+  bool has_prefetched() const { return prefetched_.has_rows_at(timeline_.has_read() ? timeline_.read_ts() : timeline_.latest_read()); }
   void discard_prefetched();
   /// The transaction has begun a read; at read committed, its statement.
-  bool has_read() const { return has_read_; }
+  bool has_read() const { return timeline_.has_read(); }
   /// K10: says that it lives, where it has locks. To be called every few seconds while it has.
   void keep_locks();
   bool has_locks() const { return !locked_.empty(); }
@@ -139,7 +118,7 @@ class Coordinator {
   void choose_snapshot(env::Snapshot source);
   /// P20: before the first read of a lone query. `known`: any timestamp that the oracle has given. choose_snapshot(fresh) ends it.
   void read_current(Timestamp known);
-  bool reuses_snapshot() const { return snapshot_ == env::Snapshot::reused; }
+  bool reuses_snapshot() const { return timeline_.reuses_snapshot(); }
   void keep(std::span<const Bytes> keys, bool alone);
   /// Nobody wants its answer any more. An id that was answered: nothing.
   void drop(uint64_t id);
@@ -177,11 +156,11 @@ class Coordinator {
   Effects take();
   bool has_effects() const;
 
-  Timestamp read_ts() const { return read_ts_; }  // zero: not known yet; of the newest that there is, it rises with the first answer
+  Timestamp read_ts() const { return timeline_.read_ts(); }  // zero: not known yet; of the newest that there is, it rises with the first answer
   /// RC6: the next timestamp has to be above this. The oracle's is anyway, unless regional clocks are on.
   Timestamp highest_used() const;
   /// What was written since then matters to it; zero: not known yet.
-  Timestamp oldest_ts() const;
+  Timestamp oldest_ts() const { return timeline_.oldest(); }
   const Bytes& anchor() const { return writes_->front().key; }  // after a commit() that writes
   uint32_t restarts() const { return restarts_; }
   bool over_several_ranges() const { return several_ranges_; }  // the last attempt was
@@ -222,8 +201,6 @@ class Coordinator {
   };
   using ReadId = uint64_t;
 
-  void want_timestamp(Timestamp known_above = {});
-
   // Reads.
   void choose(ReadId id, proto::ReadReply reply);
   void leave_choice(ReadId id);
@@ -234,7 +211,6 @@ class Coordinator {
   void send_waiting_reads();
   bool leader_can_confirm(const Read& read) const;
   void end_reuse();
-  void forget_current();
   void read_answered(ReadId id, proto::RangeReply&& reply);
   void take_read(ReadId id, proto::ReadReply&& reply);
   void move_reads(ReadId id, proto::ReadReply reply);
@@ -287,9 +263,10 @@ class Coordinator {
   void finish(Result<Timestamp> outcome);
   Error uncertainty(const Error& trouble, bool in_doubt) const;
   Error unsettled(const Error& trouble) const;
+  proto::Attempt attempt_id() const { return {timeline_.id(), c0_}; }
   bool is_blind();
   bool in_one_range(const std::vector<env::KeySpan>& spans) const;
-  ReadCache* cache() const { return read_ts_given_ ? nullptr : options_.cache; }
+  ReadCache* cache() const { return usable_cache(options_); }
   bool fits_one_request() const;
   bool has_read_much() const { return steps_.size() > options_.whole_steps_max && isolation_ == env::Isolation::serializable; }
   std::shared_ptr<Attempt> make_attempt(Timestamp read_ts);
@@ -298,9 +275,8 @@ class Coordinator {
   const OneRange one_range_;
   const Ranges& ranges_;
   const Options options_;
-  Timestamp read_ts_;
-  bool timestamp_wanted_ = false;
-  bool is_timestamp_stale_ = false;  // the wanted one was requested before the present statement began
+  Timeline timeline_{options_};
+  WantedTimestamp wanted_;
   Effects effects_;
   Calls calls_;
   Recovery recovery_{calls_, ranges_};
@@ -317,13 +293,8 @@ class Coordinator {
   ValidatedReads checks_{options_.read_spans_max};  // the same until the commit, and the rows that have to exist
   bool validates_ = false;
   Statements statements_;    // P13: those that are over
-  Timestamp latest_read_;    // of these
   uint32_t statement_ = 0;   // counts them
-  env::Snapshot snapshot_ = env::Snapshot::fresh;  // of the present one
-  std::optional<CurrentReads> current_;            // P20, until it has an ordinary timestamp
-  bool has_read_ = false;
   bool begun_ = false;       // there is an answer already: to refuse what follows would waste that (U11)
-  std::optional<Timestamp> now_since_;  // since when, at least, holds what was read as of now; nullopt: nothing was, or read_ts is known
   bool moving_ = false;              // what was read is being validated at the timestamp of a read for an update (K2)
   env::Cells cells_ = env::all_cells;       // see read_cells()
   std::vector<env::KeySpan> commit_spans_;  // with the rows that only have to exist; empty: not known yet
@@ -342,13 +313,10 @@ class Coordinator {
   Calls::CallId row_call_ = 0;       // K8; zero: the commit waits for no row
   Bytes row_awaited_;
   Bytes contended_;                  // K15: the last row that another transaction had locked or changed; empty: none
-  bool read_ts_given_;  // by the caller: not unique, so it cannot be the transaction's id
-  bool choosing_;       // X2: read_ts is the least that will do
-  ReadId chooser_ = 0;  // whose answer tells it, meanwhile; the others wait
 
   Writes writes_ = std::make_shared<const std::vector<env::Write>>();
   Spilled spilled_;
-  proto::Attempt id_;                        // of the attempt under way
+  Timestamp c0_;                             // of the attempt under way
   Timestamp latest_;                         // that its range may commit it at by itself; zero: any
   std::shared_ptr<Attempt> attempt_;         // by locks; null: P8
   bool several_ranges_ = false;

@@ -49,7 +49,7 @@ uint64_t Coordinator::lock(std::vector<Bytes> keys, env::Lock mode, bool waits) 
 Coordinator::ReadId Coordinator::add_lock(std::vector<Bytes> keys, env::Lock mode, bool waits, Guess guess) {
   DDB_ASSERT(!keys.empty());
   const Bytes key = keys.front();
-  const bool locks = mode.mode != env::LockMode::none && !read_ts_given_ && !ranges_.reads_near(key);
+  const bool locks = mode.mode != env::LockMode::none && !timeline_.is_given() && !ranges_.reads_near(key);
   proto::ReadRequest request;
   request.keys = std::move(keys);
   request.waits = waits;
@@ -75,16 +75,16 @@ void Coordinator::note_locked(std::span<const Bytes> keys) {
 /// transaction sees its earlier holders.
 void Coordinator::note_proofs(const Read& read, const proto::ReadReply& reply) {
   if (read.lock == env::LockMode::none || reply.from_cache || !options_.proves_locks) return;
-  const Timestamp since = read.request.sees_holders ? read_ts_ : std::max(read_ts_, reply.lock_floor);
+  const Timestamp since = read.request.sees_holders ? timeline_.read_ts() : std::max(timeline_.read_ts(), reply.lock_floor);
   for (size_t i = 0; i + reply.busy.size() < read.request.keys.size(); ++i) {
-    if (reply.values[i]) proofs_.note_lock(read.request.keys[i], read.lock, read_ts_, since, next_step());
+    if (reply.values[i]) proofs_.note_lock(read.request.keys[i], read.lock, timeline_.read_ts(), since, next_step());
   }
 }
 
 /// K21: a proof travels with the write or the validation of its row.
 void Coordinator::plan_proofs(const std::vector<env::Write>& writes) {
   if (!proofs_.has_locks() && !has_unprovable_lock_) return;
-  if (isolation_ == env::Isolation::snapshot) proofs_.note_reads(spans_.spans(), read_ts_);
+  if (isolation_ == env::Isolation::snapshot) proofs_.note_reads(spans_.spans(), timeline_.read_ts());
   proofs_.note_writes(writes, spilled_ != nullptr);
   if (!proofs_.guards_reads()) return;
   for (const auto& [key, mode, read_ts] : proofs_.unwritten())
@@ -114,7 +114,7 @@ void Coordinator::retry_unproven() {
   if (phase_ != Phase::settling) return;
   using Why = proto::UnprovenLock::Why;
   if (unproven_->why == Why::taken || ++failed_proofs_ > failed_proofs_max) return finish(std::unexpected(std::move(refusal_)));
-  latest_read_ = std::max(latest_read_, unproven_->floor);  // RC6
+  timeline_.raise_latest_read(unproven_->floor);  // RC6
   if (unproven_->why == Why::early) return ++restarts_, start_over();
   validate_guarded_reads();
   if (isolation_ == env::Isolation::read_committed) rest_on_statements();
@@ -129,7 +129,7 @@ void Coordinator::must_wait(ReadId id, const proto::GiveWay& way) {
     return send_read(id);
   }
   const Bytes key = reads_.at(id).key;
-  if (!circle_.told(id_.id, way)) {
+  if (!circle_.told(timeline_.id(), way)) {
     keep_locks();
     return send_read(id);
   }
@@ -145,7 +145,7 @@ void Coordinator::keep_locks() {
   for (auto key = keys.begin(); key != keys.end(); key = range_end(keys, *key, ranges_)) {
     const Bytes range = ranges_.range_of(*key).start;
     if (!keeping_.insert(range).second) continue;
-    calls_.call(*key, proto::KeepRequest{id_.id, *key, circle_.waits()}, [this, range](Answer) { keeping_.erase(range); });
+    calls_.call(*key, proto::KeepRequest{timeline_.id(), *key, circle_.waits()}, [this, range](Answer) { keeping_.erase(range); });
   }
 }
 
@@ -162,7 +162,7 @@ void Coordinator::give_back(std::set<Bytes> keys, bool all, uint32_t number) {
     const auto end = range_end(keys, *keys.begin(), ranges_);
     while (keys.begin() != end && (all || some.size() < unlocked_together_max))
       some.insert(some.end(), keys.extract(keys.begin()));
-    proto::LeaveRequest request{.update_id = id_.id, .key = *some.begin(), .number = number, .all = all};
+    proto::LeaveRequest request{.update_id = timeline_.id(), .key = *some.begin(), .number = number, .all = all};
     if (!all) request.more.assign(std::next(some.begin()), some.end());
     const Bytes first = request.key;
     calls_.call(first, std::move(request), [this, all, number, some = std::move(some)](Answer) {
@@ -197,12 +197,11 @@ env::HeldLocks Coordinator::pass_locks() {
   if (phase_ != Phase::open || locked_.empty()) return {};
   discard_prefetched();
   const std::set<Bytes> keys = locked_.take_after(0);
-  return {.id = id_.id, .keys = {keys.begin(), keys.end()}, .requests = lock_requests_};
+  return {.id = timeline_.id(), .keys = {keys.begin(), keys.end()}, .requests = lock_requests_};
 }
 
 void Coordinator::take_locks(const env::HeldLocks& locks) {
-  DDB_ASSERT(!has_read_);
-  id_.id = latest_read_ = locks.id;  // P2
+  timeline_.inherit_id(locks.id);
   has_taken_locks_ = true;
   lock_requests_ = locks.requests;
   circle_ = DeadlockProbe{locks.requests};
@@ -245,8 +244,8 @@ void Coordinator::ask_row(std::function<void()> then) {
   calls_.got_on();
   proto::ReadRequest request;
   request.keys = {row_awaited_};
-  request.read_ts = has_read_ ? read_ts_ : id_.id;
-  request.update_id = id_.id;
+  request.read_ts = timeline_.has_read() ? timeline_.read_ts() : timeline_.id();
+  request.update_id = timeline_.id();
   request.holds_turns = !locked_.empty();
   request.lock = env::LockMode::update;
   request.number = ++lock_requests_;
@@ -261,7 +260,7 @@ void Coordinator::row_answered(proto::RangeReply reply, const std::function<void
   if (const auto* locked = std::get_if<proto::Locked>(&reply))
     return recovery_.clear_away(*locked, [this, then] { ask_row(then); });
   if (const auto* way = std::get_if<proto::GiveWay>(&reply)) {
-    if (!circle_.told(id_.id, *way)) {
+    if (!circle_.told(timeline_.id(), *way)) {
       keep_locks();
       return ask_row(then);
     }
