@@ -1,7 +1,6 @@
 #include "txn/coordinator.hpp"
 
 #include <algorithm>
-#include <set>
 #include <tuple>
 #include <utility>
 
@@ -11,6 +10,7 @@
 #include "env/span.hpp"
 #include "proto/changes.hpp"
 #include "txn/large_attempt.hpp"
+#include "txn/locked_rows.hpp"
 #include "txn/makes_room.hpp"
 #include "txn/read_times.hpp"
 #include "txn/staged_attempt.hpp"
@@ -21,6 +21,7 @@ namespace ddb::txn {
 namespace {
 
 constexpr uint32_t refreshes_max = 8;  // K2: then the conflict is heard of
+constexpr uint32_t failed_proofs_max = 8;  // of one commit
 // K16: each request for a lock carries them, and most do not need them.
 constexpr size_t earlier_keys_max = 8;
 constexpr size_t earlier_key_bytes_max = 128;
@@ -155,10 +156,10 @@ void Coordinator::reply(uint64_t token, RangeReply reply) {
 void Coordinator::no_answer(uint64_t token, const Error& why) { calls_.no_answer(token, why); }
 
 void Coordinator::give_up() {
-  LockedRows locked = locked_;
+  LockedRows locked = locks_.rows();
   for (const auto& [id, read] : reads_)
     if (read.lock != env::LockMode::none && read.guess == Guess::no) locked.add(read.key);  // or has its place there
-  if (row_call_ != 0) locked.add(row_awaited_);
+  if (row_wait_.is_waiting()) locked.add(row_wait_.key());
   wanted_.end();
   moving_ = false;
   while (!reads_.empty()) {
@@ -176,8 +177,7 @@ void Coordinator::give_up() {
   }
   wanted_.withdraw_notice();
   calls_.clear();
-  keeping_.clear();
-  locked_ = std::move(locked);  // for leave(), which is yet to come
+  locks_.restore(std::move(locked));  // for leave(), which is yet to come
 }
 
 uint64_t Coordinator::read(Bytes key, proto::ReadRequest request) { return add_read(std::move(key), std::move(request), env::LockMode::none); }
@@ -216,7 +216,7 @@ void Coordinator::drop(ReadId id) {
   if (read) calls_.cancel(read.mapped().call);
   if (read && read.mapped().lock != env::LockMode::none) {
     const std::vector<Bytes>& keys = read.mapped().request.keys;
-    keys.size() == 1 ? unlock(keys.front()) : note_locked(keys);  // it may have them
+    keys.size() == 1 ? locks_.unlock(keys.front()) : locks_.note_locked(keys);  // it may have them
   }
   leave_choice(id);
 }
@@ -233,13 +233,9 @@ void Coordinator::send_read(ReadId id) {
   timeline_.stamp(read.request);
   const bool locks = read.lock != env::LockMode::none;
   if (locks) {
-    read.request.update_id = timeline_.id();
-    read.request.holds_turns = !locked_.empty();
+    locks_.stamp(read.request);
     read.request.lock = read.lock;
-    read.request.number = ++lock_requests_;
-    read.request.session = options_.session;
     std::tie(read.request.earlier, read.request.earlier_cells) = few_keys_read();
-    read.request.is_leased = options_.leases_locks;
     read.request.sees_holders = options_.proves_locks && isolation_ == env::Isolation::read_committed;
   }
   if (read.request.parts > 0) read.request.index = indexes_.find(*read.request.scan, timeline_.read_ts());
@@ -265,7 +261,7 @@ uint64_t Coordinator::prefetch(std::vector<Bytes> keys, env::Lock mode, bool may
 std::optional<env::Lock> Coordinator::lock_to_prefetch(const env::KeyGuess& guess) const {
   if (timeline_.is_given() || (cache() != nullptr && cache()->knows(guess.key))) return std::nullopt;
   const bool is_weakest = guess.lock.mode <= env::LockMode::key_share && guess.lock.absent == env::LockMode::none;
-  const bool may_lock = is_weakest || has_taken_locks_ || !locked_.keys().contains(guess.key);
+  const bool may_lock = is_weakest || locks_.has_taken_locks() || !locks_.rows().keys().contains(guess.key);
   const Timestamp at = timeline_.prefetch_ts();
   return may_lock ? prefetched_.lock_to_fetch(guess, at) : prefetched_.lock_to_fetch({guess.key}, at);
 }
@@ -279,7 +275,7 @@ bool Coordinator::answers_from_prefetched(ReadId id, Read& read) {
     if (locks && DDB_KEEPS("PF2")) read.waits_later |= std::exchange(read.request.waits, false);
     return false;
   }
-  if (locks) note_locked(read.request.keys);  // now, because another read may discard the guesses before take()
+  if (locks) locks_.note_locked(read.request.keys);  // now, because another read may discard the guesses before take()
   read.call = cached_call;
   cache_hits_.emplace_back(id, *std::move(reply));
   return true;
@@ -294,9 +290,7 @@ void Coordinator::discard_prefetched() {
     finish_read(id, proto::ReadReply{});
   }
   const PrefetchedRows discarded = std::exchange(prefetched_, {});
-  std::set<Bytes> unused = discarded.locked_keys();
-  std::erase_if(unused, [&](const Bytes& key) { return locked_.keys().contains(key); });
-  if (DDB_KEEPS("PF3")) give_back(std::move(unused), false, discarded.last_request());
+  locks_.release_unused(discarded.locked_keys(), discarded.last_request());
 }
 
 void Coordinator::send_waiting_reads() {
@@ -361,8 +355,8 @@ void Coordinator::read_answered(ReadId id, RangeReply&& reply) {
     return moving_ ? void() : send_read(id);
   }
   if (read->second.lock != env::LockMode::none && guess == Guess::no) {
-    circle_.end();
-    note_locked(std::span{asked.keys}.first(asked.keys.size() - done->busy.size()));
+    locks_.end_wait();
+    locks_.note_locked(std::span{asked.keys}.first(asked.keys.size() - done->busy.size()));
   }
   if (DDB_KEEPS("R6") && (moving_ || asked.read_ts != timeline_.read_ts())) {  // from before read_ts moved, or amid that: it is read again
     read->second.call = 0;
@@ -618,6 +612,137 @@ const std::vector<env::KeySpan>& Coordinator::commit_spans() {
   return commit_spans_;
 }
 
+uint64_t Coordinator::lock(std::vector<Bytes> keys, env::Lock mode, bool waits) {
+  return add_lock(std::move(keys), mode, waits, Guess::no);
+}
+
+/// A given read_ts cannot move. Where every replica tells the present hardly anybody writes: a lock would be a far trip more, to spare others
+/// a conflict that does not come (E1).
+Coordinator::ReadId Coordinator::add_lock(std::vector<Bytes> keys, env::Lock mode, bool waits, Guess guess) {
+  DDB_ASSERT(!keys.empty());
+  const Bytes key = keys.front();
+  const bool locks = mode.mode != env::LockMode::none && !timeline_.is_given() && !ranges_.reads_near(key);
+  proto::ReadRequest request;
+  request.keys = std::move(keys);
+  request.waits = waits;
+  // Above read committed, a row that appears where FOR UPDATE has found none would end the transaction.
+  const bool guards_gap = mode.mode == env::LockMode::update && isolation_ != env::Isolation::read_committed;
+  if (locks) request.absent_lock = guards_gap ? env::LockMode::update : mode.absent;
+  if (locks && guess == Guess::no) locks_.begin_wait();
+  return add_read(key, std::move(request), locks ? mode.mode : env::LockMode::none, guess);
+}
+
+/// K21. A key without a row needs no proof: P3 decides who inserts it. Above read committed, a lock does not promise that the
+/// transaction sees its earlier holders.
+void Coordinator::note_proofs(const Read& read, const proto::ReadReply& reply) {
+  if (read.lock == env::LockMode::none || reply.from_cache || !options_.proves_locks) return;
+  const Timestamp since = read.request.sees_holders ? timeline_.read_ts() : std::max(timeline_.read_ts(), reply.lock_floor);
+  for (size_t i = 0; i + reply.busy.size() < read.request.keys.size(); ++i) {
+    if (reply.values[i]) proofs_.note_lock(read.request.keys[i], read.lock, timeline_.read_ts(), since, next_step());
+  }
+}
+
+/// K21: a proof travels with the write or the validation of its row.
+void Coordinator::plan_proofs(const std::vector<env::Write>& writes) {
+  if (!proofs_.has_locks() && !has_unprovable_lock_) return;
+  if (isolation_ == env::Isolation::snapshot) proofs_.note_reads(spans_.spans(), timeline_.read_ts());
+  proofs_.note_writes(writes, spilled_ != nullptr);
+  if (!proofs_.guards_reads()) return;
+  for (const auto& [key, mode, read_ts] : proofs_.unwritten())
+    if (mode != env::LockMode::key_share || !checks_.add_existing(key, step_)) depend_on(span_of(key), read_ts);
+  if (has_unprovable_lock_ || proofs_.is_full()) validate_guarded_reads();
+}
+
+/// K23.
+void Coordinator::validate_guarded_reads() {
+  for (env::KeySpan& span : proofs_.take_guarded_reads()) {
+    if (DDB_KEEPS("K23")) depend_on(std::move(span), proofs_.reads_since());
+  }
+}
+
+/// Returns the conflict with which the attempt ends.
+Error Coordinator::note_unproven(const proto::UnprovenLock& lock) {
+  if (!unproven_) unproven_ = lock;
+  return {Code::conflict, "the lock on key " + to_hex(lock.key) + " was lost", "restart the transaction", lock.key};
+}
+
+bool Coordinator::is_unproven(const Error& refusal) const {
+  return unproven_ && refusal.code == Code::conflict && refusal.detail == unproven_->key;
+}
+
+/// K22, K23, once the attempt is aborted.
+void Coordinator::retry_unproven() {
+  if (phase_ != Phase::settling) return;
+  using Why = proto::UnprovenLock::Why;
+  if (unproven_->why == Why::taken || ++failed_proofs_ > failed_proofs_max) return finish(std::unexpected(std::move(refusal_)));
+  timeline_.raise_latest_read(unproven_->floor);  // RC6
+  if (unproven_->why == Why::early) return ++restarts_, start_over();
+  validate_guarded_reads();
+  if (isolation_ == env::Isolation::read_committed) rest_on_statements();
+  refresh();
+}
+
+/// K11. Its place there is kept meanwhile.
+void Coordinator::must_wait(ReadId id, const proto::GiveWay& way) {
+  calls_.got_on();
+  if (way.blockers.empty()) {  // of an older node, which holds nothing for long
+    leave(false);
+    return send_read(id);
+  }
+  std::optional<Error> found = locks_.must_wait(reads_.at(id).key, way);
+  found ? finish_read(id, std::unexpected(*std::move(found))) : send_read(id);
+}
+
+/// K7.
+void Coordinator::leave(bool committed) {
+  discard_prefetched();
+  locks_.leave(committed ? std::span{*writes_} : std::span<const env::Write>{});
+}
+
+void Coordinator::unlock_since(env::LockMark mark) {
+  DDB_ASSERT(phase_ == Phase::open);
+  discard_prefetched();
+  statements_.forget_after(mark.step);
+  proofs_.forget_after(mark.step);
+  if (mark.undoes_reads && isolation_ != env::Isolation::serializable) checks_.forget_after(mark.step);
+  locks_.release_after(mark.locked);
+}
+
+env::HeldLocks Coordinator::pass_locks() {
+  if (phase_ != Phase::open || locks_.rows().empty()) return {};
+  discard_prefetched();
+  return locks_.pass_locks();
+}
+
+void Coordinator::take_locks(const env::HeldLocks& locks) {
+  timeline_.inherit_id(locks.id);
+  locks_.take_locks(locks);
+}
+
+void Coordinator::stop_waiting(const Error& why) {
+  if (row_wait_.is_waiting()) return row_refused(row_wait_.stop_waiting(why));
+  std::vector<ReadId> waiting;
+  for (const auto& [id, read] : reads_) {
+    if (read.lock != env::LockMode::none && read.request.waits) waiting.push_back(id);
+  }
+  for (const ReadId id : waiting) {
+    const Read& read = reads_.at(id);
+    calls_.cancel(read.call);
+    finish_read(id, std::unexpected(locks_.stop_waiting(read.key, why)));
+  }
+}
+
+bool Coordinator::is_waiting() const {
+  return row_wait_.is_waiting() || std::ranges::any_of(reads_, [](const auto& read) {
+           return read.second.lock != env::LockMode::none && read.second.request.waits;
+         });
+}
+
+/// K8: the commit has stopped waiting for a row.
+void Coordinator::row_refused(Error why) {
+  phase_ == Phase::settling ? finish(std::unexpected(std::move(why))) : commit_refused(std::move(why));
+}
+
 void Coordinator::commit(std::vector<env::Write> writes) {
   DDB_ASSERT(phase_ == Phase::open);
   DDB_ASSERT(reads_.empty());
@@ -763,7 +888,8 @@ void Coordinator::commit_answered(Answer answer) {
     });
   }
   if (const auto* way = std::get_if<proto::GiveWay>(&answer.reply)) {
-    return await_row(way->key, [this] {
+    return row_wait_.await_row(way->key, [this](std::optional<Error> deadlock) {
+      if (deadlock) return row_refused(*std::move(deadlock));
       if (phase_ == Phase::committing) send_commit();
     });
   }
@@ -815,7 +941,10 @@ void Coordinator::settled(std::optional<Timestamp> commit_ts) {
   }
   if (refusal_.code == Code::busy && !refusal_.detail.empty()) {  // K8: without its locks, so that nobody waits for these
     const auto wait = [this] {
-      if (phase_ == Phase::settling) await_row(Bytes{refusal_.detail}, [this] { start_over(); });
+      if (phase_ != Phase::settling) return;
+      row_wait_.await_row(Bytes{refusal_.detail}, [this](std::optional<Error> deadlock) {
+        deadlock ? row_refused(*std::move(deadlock)) : start_over();
+      });
     };
     return attempt_ ? attempt_->resolve_locks(std::nullopt, [wait](bool) { wait(); }) : wait();
   }
@@ -888,7 +1017,7 @@ void Coordinator::postpone(Timestamp given) {
 void Coordinator::finish(Result<Timestamp> outcome) {
   phase_ = Phase::over;
   wanted_.end();
-  row_call_ = 0;
+  row_wait_.forget();
   leave(outcome.has_value() && !writes_->empty());
   effects_.outcome = std::move(outcome);
 }

@@ -2,7 +2,7 @@
 //
 // The rules are in README.md. Kept here: P1, P8 (one range), P11, P12 to P14, P16, P20, K2; attempt.hpp and its two kinds have P2 to P7 and K1,
 // recovery.hpp V1 to V3, calls.hpp of V5 the sender's half, and
-// coordinator_locks.cpp K5 to K11, K21 and K23. Deterministic: no clock, no randomness, no I/O; the client and the simulator run it
+// lock_holder.hpp and row_wait.hpp K7 to K11. Deterministic: no clock, no randomness, no I/O; the client and the simulator run it
 // unchanged.
 //
 //                       .------ aborted, and nothing was read -------.
@@ -21,17 +21,16 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <vector>
 
 #include "base/result.hpp"
 #include "proto/range.hpp"
 #include "txn/attempt.hpp"
-#include "txn/deadlock_probe.hpp"
-#include "txn/locked_rows.hpp"
+#include "txn/lock_holder.hpp"
 #include "txn/options.hpp"
 #include "txn/prefetched_rows.hpp"
 #include "txn/read_indexes.hpp"
+#include "txn/row_wait.hpp"
 #include "txn/span_set.hpp"
 #include "txn/statements.hpp"
 #include "txn/timeline.hpp"
@@ -54,9 +53,6 @@ struct Effects {
   std::vector<ReadDone> reads;
   std::optional<Result<Timestamp>> outcome;  // of commit(): the commit timestamp; read_ts where nothing was written
 };
-
-/// Others have locked the key.
-Error busy(const Bytes& key);
 
 class Coordinator {
  public:
@@ -95,10 +91,10 @@ class Coordinator {
   /// The transaction has begun a read; at read committed, its statement.
   bool has_read() const { return timeline_.has_read(); }
   /// K10: says that it lives, where it has locks. To be called every few seconds while it has.
-  void keep_locks();
-  bool has_locks() const { return !locked_.empty(); }
+  void keep_locks() { locks_.keep_locks(); }
+  bool has_locks() const { return !locks_.rows().empty(); }
   /// As env::KvTxn. No read may be under way; take_locks() comes before the first.
-  env::LockMark lock_mark() const { return {locked_.size(), step_}; }
+  env::LockMark lock_mark() const { return {locks_.rows().size(), step_}; }
   void unlock_since(env::LockMark mark);
   env::HeldLocks pass_locks();
   void take_locks(const env::HeldLocks& locks);
@@ -223,7 +219,6 @@ class Coordinator {
 
   // Row locks.
   ReadId add_lock(std::vector<Bytes> keys, env::Lock mode, bool waits, Guess guess);
-  void note_locked(std::span<const Bytes> keys);
   uint32_t next_step() { return step_ < UINT32_MAX ? ++step_ : step_; }  // beyond that, nothing can be undone
   void note_proofs(const Read& read, const proto::ReadReply& reply);
   void plan_proofs(const std::vector<env::Write>& writes);
@@ -232,12 +227,7 @@ class Coordinator {
   bool is_unproven(const Error& refusal) const;
   void retry_unproven();
   void must_wait(ReadId id, const proto::GiveWay& way);
-  void give_back(std::set<Bytes> keys, bool all, uint32_t number);
-  void unlock(const Bytes& key);
   void leave(bool committed);
-  void await_row(const Bytes& key, std::function<void()> then);
-  void ask_row(std::function<void()> then);
-  void row_answered(proto::RangeReply reply, const std::function<void()>& then);
   void settle_now(Timestamp at);
   void validate_reads(Timestamp since, Timestamp at, std::function<void()> passed, std::function<void(Error)> failed);
   void validate(Timestamp since, Timestamp at, std::vector<env::KeySpan> spans, std::function<void()> passed, std::function<void(Error)> failed);
@@ -253,6 +243,7 @@ class Coordinator {
   void send_commit();
   void commit_answered(Answer answer);
   void commit_refused(Error error);
+  void row_refused(Error why);
   void start_over(Timestamp known_above = {});
   void settle(Error reason);
   void settle_answered(proto::RangeReply reply);
@@ -299,19 +290,14 @@ class Coordinator {
   env::Cells cells_ = env::all_cells;       // see read_cells()
   std::vector<env::KeySpan> commit_spans_;  // with the rows that only have to exist; empty: not known yet
 
-  LockedRows locked_;                // of many not all, but some of each range
-  std::set<Bytes> keeping_;          // ranges that have yet to answer keep_locks()
-  bool has_taken_locks_ = false;     // from the transaction that it repeats
-  DeadlockProbe circle_;
+  LockHolder locks_{calls_, ranges_, options_, timeline_};
+  RowWait row_wait_{calls_, recovery_, timeline_, locks_};
   uint32_t step_ = 0;                // as env::LockMark's
   LockProofs proofs_{options_.read_spans_max};
   bool reads_under_locks_ = false;   // the present statement may rely on locks
   bool has_unprovable_lock_ = false;  // E1
   std::optional<proto::UnprovenLock> unproven_;  // the first of the present attempt
   uint32_t failed_proofs_ = 0;
-  uint32_t lock_requests_ = 0;
-  Calls::CallId row_call_ = 0;       // K8; zero: the commit waits for no row
-  Bytes row_awaited_;
   Bytes contended_;                  // K15: the last row that another transaction had locked or changed; empty: none
 
   Writes writes_ = std::make_shared<const std::vector<env::Write>>();
