@@ -6,12 +6,10 @@
 
 #include "base/assert.hpp"
 #include "base/rule.hpp"
-#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "proto/changes.hpp"
 #include "txn/large_attempt.hpp"
 #include "txn/locked_rows.hpp"
-#include "txn/makes_room.hpp"
 #include "txn/read_times.hpp"
 #include "txn/staged_attempt.hpp"
 #include "txn/validation.hpp"
@@ -29,7 +27,6 @@ constexpr size_t earlier_key_bytes_max = 128;
 constexpr Calls::CallId cached_call = UINT64_MAX;  // of a read that the cache answers
 
 using proto::RangeReply;
-using proto::RangeRequestBody;
 
 /// The range turned the request itself away: this copy of it did nothing and will do nothing.
 bool certain(Code code) {
@@ -48,18 +45,6 @@ bool is_unconfirmed(const RangeReply& reply) {
   const auto* error = std::get_if<Error>(&reply);
   const auto* rows = std::get_if<proto::ReadReply>(&reply);
   return error != nullptr ? error->code == Code::too_old : rows != nullptr && !rows->is_newest;
-}
-
-/// K15: the first write is the anchor.
-void put_first(std::vector<env::Write>& writes, const Bytes& key) {
-  const auto found = key.empty() ? writes.end() : std::ranges::find(writes, key, &env::Write::key);
-  if (found != writes.end()) std::rotate(writes.begin(), found, found + 1);
-}
-
-/// Moves them, unless an earlier request or attempt still has them.
-std::vector<env::Write> taken_from(const Writes& writes) {
-  if (writes.use_count() > 1) return *writes;
-  return std::move(*std::const_pointer_cast<std::vector<env::Write>>(writes));
 }
 
 }  // namespace
@@ -517,12 +502,7 @@ void Coordinator::rest_on_statements() {
     if (!oldest) oldest = part->since;
     for (env::KeySpan& span : part->spans) validated_.add(std::move(span));
   }
-  const auto rest_on = [&](const auto& written) {
-    if (written.since && (!oldest || written.since < oldest)) oldest = written.since;
-  };
-  std::ranges::for_each(*writes_, rest_on);
-  if (spilled_ != nullptr) std::ranges::for_each(spilled_->batches, rest_on);
-  timeline_.rest_on(oldest);
+  timeline_.rest_on(writes_.oldest_read(oldest));
 }
 
 /// One part after the other: there may be as many as statements.
@@ -539,23 +519,16 @@ void Coordinator::validate_statements(Statements& statements, Timestamp after, T
 
 /// P13, for the spilled writes from this batch on. One batch at a time is in memory.
 void Coordinator::validate_spilled(size_t batch, Timestamp at, std::function<void()> passed, std::function<void(Error)> failed) {
-  const size_t end = spilled_ != nullptr ? spilled_->batches.size() : 0;
-  while (batch < end && !spilled_->batches[batch].since) ++batch;
+  const Spilled& spilled = writes_.spilled();
+  const size_t end = spilled != nullptr ? spilled->batches.size() : 0;
+  while (batch < end && !spilled->batches[batch].since) ++batch;
   if (batch == end) return passed();
-  const auto writes = spilled_->read(batch);
+  const auto writes = spilled->read(batch);
   if (!writes) return failed(writes.error());
   const auto statements = std::make_shared<Statements>();  // `next` keeps it alive
   statements->add(*writes);
   const auto next = [this, statements, batch, at, passed = std::move(passed), failed] { validate_spilled(batch + 1, at, passed, failed); };
   validate_statements(*statements, {}, at, next, failed);
-}
-
-/// A validation looks at the transaction's own locks, too.
-void Coordinator::add_write_steps(Steps& steps) const {
-  for (size_t i = options_.pieces.keys; i < writes_->size(); i += options_.pieces.keys) steps.add((*writes_)[i].key);
-  if (spilled_ == nullptr) return;
-  const size_t stride = 1 + spilled_->batches.size() / Steps::keys_max;
-  for (size_t i = 0; i < spilled_->batches.size(); i += stride) steps.add(spilled_->batches[i].first_key);
 }
 
 void Coordinator::finish_read(ReadId id, Result<proto::ReadReply>&& reply) {
@@ -646,7 +619,7 @@ void Coordinator::note_proofs(const Read& read, const proto::ReadReply& reply) {
 void Coordinator::plan_proofs(const std::vector<env::Write>& writes) {
   if (!proofs_.has_locks() && !has_unprovable_lock_) return;
   if (isolation_ == env::Isolation::snapshot) proofs_.note_reads(spans_.spans(), timeline_.read_ts());
-  proofs_.note_writes(writes, spilled_ != nullptr);
+  proofs_.note_writes(writes, writes_.spilled() != nullptr);
   if (!proofs_.guards_reads()) return;
   for (const auto& [key, mode, read_ts] : proofs_.unwritten())
     if (mode != env::LockMode::key_share || !checks_.add_existing(key, step_)) depend_on(span_of(key), read_ts);
@@ -696,7 +669,7 @@ void Coordinator::must_wait(ReadId id, const proto::GiveWay& way) {
 /// K7.
 void Coordinator::leave(bool committed) {
   discard_prefetched();
-  locks_.leave(committed ? std::span{*writes_} : std::span<const env::Write>{});
+  locks_.leave(committed ? std::span{*writes_.in_memory()} : std::span<const env::Write>{});
 }
 
 void Coordinator::unlock_since(env::LockMark mark) {
@@ -747,9 +720,9 @@ void Coordinator::commit(std::vector<env::Write> writes) {
   DDB_ASSERT(phase_ == Phase::open);
   DDB_ASSERT(reads_.empty());
   timeline_.begin_commit();
-  DDB_ASSERT(spilled_ == nullptr || !writes.empty());
+  DDB_ASSERT(writes_.spilled() == nullptr || !writes.empty());
   discard_prefetched();
-  makes_room_ = spilled_ != nullptr ? spilled_->makes_room : makes_room(writes);
+  writes_.judge_room(writes);
   if (isolation_ == env::Isolation::read_committed) {
     next_statement(false);
     statements_.add_locks(writes);
@@ -759,12 +732,7 @@ void Coordinator::commit(std::vector<env::Write> writes) {
     for (const env::KeySpan& span : entry.spans.spans()) depend_on(span, entry.since);
   }
   plan_proofs(writes);
-  bytes_ = 0;
-  for (const env::Write& write : writes) bytes_ += write.key.size() + write.value.size();
-  const bool may_be_large = spilled_ != nullptr || writes.size() > options_.staging_keys_max || bytes_ > options_.whole_bytes_max || has_read_much();
-  if (may_be_large && !std::ranges::is_sorted(writes, {}, &env::Write::key)) std::ranges::sort(writes, {}, &env::Write::key);
-  if (!may_be_large) put_first(writes, contended_);
-  writes_ = std::make_shared<std::vector<env::Write>>(std::move(writes));  // not const: see taken_from()
+  writes_.assign(std::move(writes), has_read_much(), contended_);
   if (isolation_ == env::Isolation::read_committed) rest_on_statements();
   start_over(timeline_.id() || !DDB_KEEPS("P2.c0") ? std::max(timeline_.latest_read(), Timestamp{1}) : Timestamp{});
   wanted_.allow_spare(is_blind());
@@ -806,12 +774,11 @@ void Coordinator::start_attempt(Timestamp c0) {
   if (!several_ranges_ && fits_one_request()) {
     auto there = existence_reads_in(reads.spans);
     const bool has_later_reads = options_.proves_locks && timeline_.latest_read() > read_ts;  // P23
-    auto proofs = proofs_in(has_later_reads ? with_read_times(proofs_.list(), *writes_, statements_, read_ts) : proofs_.list(), *writes_, reads.spans);
-    request_ = std::make_shared<RangeRequestBody>(
-        proto::CommitRequest{.attempt = attempt_id(), .read_ts = c0_is_spare_ ? proto::never_read : read_ts, .writes = taken_from(writes_),
+    auto proofs = proofs_in(has_later_reads ? with_read_times(proofs_.list(), *writes_.in_memory(), statements_, read_ts) : proofs_.list(), *writes_.in_memory(), reads.spans);
+    request_ = writes_.put_into(
+        proto::CommitRequest{.attempt = attempt_id(), .read_ts = c0_is_spare_ ? proto::never_read : read_ts, .writes = {},
                              .read_spans = std::move(reads.spans), .latest = latest, .there = std::move(there),
-                             .minds_locks = true, .makes_room = makes_room_, .proofs = std::move(proofs)});
-    writes_ = {request_, &std::get<proto::CommitRequest>(*request_).writes};
+                             .minds_locks = true, .makes_room = writes_.makes_room(), .proofs = std::move(proofs)});
     return send_commit();
   }
   if (c0_is_spare_) return start_over();  // P14: locks would commit it at C0
@@ -845,27 +812,19 @@ bool Coordinator::renews_leases(const std::vector<env::KeySpan>& spans, const en
 
 bool Coordinator::in_one_range(const std::vector<env::KeySpan>& spans) const {
   const env::KeySpan range = ranges_.range_of(anchor());
-  const auto begins_there = [&](const env::SpilledWrites::Batch& batch) { return codec::contains(range, batch.first_key); };
-  if (spilled_ != nullptr && !std::ranges::all_of(spilled_->batches, begins_there)) return false;
-  return std::ranges::all_of(*writes_, [&](const env::Write& write) { return codec::contains(range, write.key); }) &&
-         std::ranges::all_of(spans, [&](const env::KeySpan& span) { return env::contains(range, span); });
-}
-
-bool Coordinator::fits_one_request() const {
-  if (has_read_much() || spilled_ != nullptr) return false;
-  return writes_->size() == 1 || (writes_->size() <= options_.whole_keys_max && bytes_ <= options_.whole_bytes_max);
+  return writes_.lies_in(range) && std::ranges::all_of(spans, [&](const env::KeySpan& span) { return env::contains(range, span); });
 }
 
 /// P2: above a set number of keys there is no STAGING, nor where validation takes its time.
 std::shared_ptr<Attempt> Coordinator::make_attempt(Timestamp read_ts) {
-  AttemptPlan plan{attempt_id(), read_ts, writes_, commit_spans(), steps_, makes_room_, cache(), spilled_, proofs_.list()};
+  AttemptPlan plan{attempt_id(), read_ts, writes_.in_memory(), commit_spans(), steps_, writes_.makes_room(), cache(), writes_.spilled(), proofs_.list()};
   plan.sends_riders = options_.sends_riders;
-  add_write_steps(plan.steps);
+  writes_.add_steps(plan.steps);
   Attempt::Events events{.committed = [this](Timestamp ts) { finish(ts); },
                          .failed = [this](Error error) { commit_refused(std::move(error)); },
                          .want_timestamp = [this] { wanted_.ask(); }};
-  if (writes_->size() <= options_.staging_keys_max && fits_one_request()) {
-    if (options_.proves_locks && timeline_.latest_read() > read_ts) plan.proofs = with_read_times(plan.proofs, *writes_, statements_, read_ts);
+  if (writes_.in_memory()->size() <= options_.staging_keys_max && fits_one_request()) {
+    if (options_.proves_locks && timeline_.latest_read() > read_ts) plan.proofs = with_read_times(plan.proofs, *writes_.in_memory(), statements_, read_ts);
     return std::make_shared<StagedAttempt>(calls_, recovery_, ranges_, std::move(plan), std::move(events));
   }
   return std::make_shared<LargeAttempt>(calls_, recovery_, ranges_, std::move(plan), options_.pieces, std::move(events));
@@ -992,8 +951,8 @@ void Coordinator::refresh_at(Timestamp fresh) {
     if (phase_ == Phase::refreshing) finish(std::unexpected(std::move(refusal_)));
   };
   if (isolation_ == env::Isolation::read_committed) {
-    if (refreshes_ == 1) statements_.add(*writes_);
-    add_write_steps(steps_);
+    if (refreshes_ == 1) statements_.add(*writes_.in_memory());
+    writes_.add_steps(steps_);
     return validate_statements(statements_, {}, fresh, [this, fresh, passed, failed] { validate_spilled(0, fresh, passed, failed); }, failed);
   }
   validate_reads(timeline_.read_ts(), fresh, passed, failed);
@@ -1018,7 +977,7 @@ void Coordinator::finish(Result<Timestamp> outcome) {
   phase_ = Phase::over;
   wanted_.end();
   row_wait_.forget();
-  leave(outcome.has_value() && !writes_->empty());
+  leave(outcome.has_value() && !writes_.in_memory()->empty());
   effects_.outcome = std::move(outcome);
 }
 

@@ -36,6 +36,7 @@
 #include "txn/timeline.hpp"
 #include "txn/validated_reads.hpp"
 #include "txn/wanted_timestamp.hpp"
+#include "txn/write_set.hpp"
 
 namespace ddb::txn {
 
@@ -125,7 +126,7 @@ class Coordinator {
   /// the commit starts over, with the transaction's writes as they are.
   void commit(std::vector<env::Write> writes);
   /// As env::KvTxn::attach(). The commit is then a LargeAttempt, and can also fail with io.
-  void attach(Spilled more) { spilled_ = std::move(more); }
+  void attach(Spilled more) { writes_.attach(std::move(more)); }
 
   // What the world answers. Unknown tokens are late, and ignored. A request that does not lie in one range (any more) is
   // answered with the Error wrong_range: reads have to be sent in pieces then, commits are cut anew.
@@ -157,7 +158,7 @@ class Coordinator {
   Timestamp highest_used() const;
   /// What was written since then matters to it; zero: not known yet.
   Timestamp oldest_ts() const { return timeline_.oldest(); }
-  const Bytes& anchor() const { return writes_->front().key; }  // after a commit() that writes
+  const Bytes& anchor() const { return writes_.anchor(); }  // after a commit() that writes
   uint32_t restarts() const { return restarts_; }
   bool over_several_ranges() const { return several_ranges_; }  // the last attempt was
   /// V4: the commit under way has to be renewed.
@@ -235,7 +236,6 @@ class Coordinator {
   void rest_on_statements();
   void validate_statements(Statements& statements, Timestamp after, Timestamp at, std::function<void()> passed, std::function<void(Error)> failed);
   void validate_spilled(size_t batch, Timestamp at, std::function<void()> passed, std::function<void(Error)> failed);
-  void add_write_steps(Steps& steps) const;
 
   // Commit.
   void start_attempt(Timestamp c0);
@@ -258,7 +258,7 @@ class Coordinator {
   bool is_blind();
   bool in_one_range(const std::vector<env::KeySpan>& spans) const;
   ReadCache* cache() const { return usable_cache(options_); }
-  bool fits_one_request() const;
+  bool fits_one_request() const { return !has_read_much() && writes_.fits_one_request(); }
   bool has_read_much() const { return steps_.size() > options_.whole_steps_max && isolation_ == env::Isolation::serializable; }
   std::shared_ptr<Attempt> make_attempt(Timestamp read_ts);
 
@@ -300,16 +300,13 @@ class Coordinator {
   uint32_t failed_proofs_ = 0;
   Bytes contended_;                  // K15: the last row that another transaction had locked or changed; empty: none
 
-  Writes writes_ = std::make_shared<const std::vector<env::Write>>();
-  Spilled spilled_;
+  WriteSet writes_{options_};
   Timestamp c0_;                             // of the attempt under way
   Timestamp latest_;                         // that its range may commit it at by itself; zero: any
   std::shared_ptr<Attempt> attempt_;         // by locks; null: P8
   bool several_ranges_ = false;
   bool has_renewed_ = false;                 // E6
   bool c0_is_spare_ = false;                 // P14
-  bool makes_room_ = false;                  // A11
-  size_t bytes_ = 0;                         // of the writes
   std::shared_ptr<const proto::RangeRequestBody> request_;  // of P8
   Calls::CallId call_ = 0;  // of P8, or the settling
   bool in_doubt_ = false;   // a copy of P8's request may be under way, or may have been carried out
