@@ -8,6 +8,7 @@
 #include "base/rule.hpp"
 #include "env/span.hpp"
 #include "proto/changes.hpp"
+#include "txn/cell_reads.hpp"
 #include "txn/large_attempt.hpp"
 #include "txn/locked_rows.hpp"
 #include "txn/read_times.hpp"
@@ -20,9 +21,6 @@ namespace {
 
 constexpr uint32_t refreshes_max = 8;  // K2: then the conflict is heard of
 constexpr uint32_t failed_proofs_max = 8;  // of one commit
-// K16: each request for a lock carries them, and most do not need them.
-constexpr size_t earlier_keys_max = 8;
-constexpr size_t earlier_key_bytes_max = 128;
 
 constexpr Calls::CallId cached_call = UINT64_MAX;  // of a read that the cache answers
 
@@ -35,11 +33,6 @@ bool certain(Code code) {
          code == Code::busy || code == Code::deadlock;
 }
 
-Error unanswered(const Error& trouble) {
-  if (trouble.code == Code::try_again) return trouble;
-  return {Code::unavailable, trouble.message.empty() ? "no answer in time" : trouble.message, trouble.hint, trouble.detail};
-}
-
 /// P20: only a fresh timestamp will do.
 bool is_unconfirmed(const RangeReply& reply) {
   const auto* error = std::get_if<Error>(&reply);
@@ -49,18 +42,10 @@ bool is_unconfirmed(const RangeReply& reply) {
 
 }  // namespace
 
-Error Coordinator::Obstacle::as_error() const {
-  return {Code::unavailable,
-          "key " + to_hex(key) + " is locked by transaction " + std::to_string(holder.value) + ", whose commit has not ended in time",
-          "try again, or allow more time: a large commit takes a while, and one whose gateway is gone is aborted within seconds", key};
-}
-
 Coordinator::Coordinator(const Options& options)
     : ranges_{options.ranges != nullptr ? *options.ranges : static_cast<const Ranges&>(one_range_)},
       options_{options},
       isolation_{options.isolation},
-      spans_{options.read_spans_max},
-      validated_{options.read_spans_max},
       begun_{options.read_ts || options.goes_on} {}  // a given timestamp is of something larger, too
 
 Effects Coordinator::take() {
@@ -129,7 +114,7 @@ void Coordinator::settle_now(Timestamp at) {
   };
   const Timestamp since = *timeline_.now_since();
   const CurrentReads* current = timeline_.current();
-  if (current == nullptr) return validate_reads(since, at, [passed, at] { passed(at); }, failed);
+  if (current == nullptr) return revalidator_.validate_reads(since, at, [passed, at] { passed(at); }, failed);
   current->find_bound(calls_, ranges_, since, at, [passed, failed](Result<Timestamp> bound) { bound ? passed(*bound) : failed(bound.error()); });
 }
 
@@ -187,7 +172,7 @@ Coordinator::ReadId Coordinator::add_read(Bytes key, proto::ReadRequest&& reques
   DDB_ASSERT(phase_ == Phase::open);
   timeline_.begin_read();
   const ReadId id = ++last_read_;
-  Read& added = reads_.try_emplace(id, std::move(key), std::move(request), lock).first->second;
+  PendingRead& added = reads_.try_emplace(id, std::move(key), std::move(request), lock).first->second;
   added.validated = validates_;
   added.cells = cells_;
   if (guess != Guess::no) reads_.at(id).guess = guess;
@@ -207,7 +192,7 @@ void Coordinator::drop(ReadId id) {
 }
 
 void Coordinator::send_read(ReadId id) {
-  Read& read = reads_.at(id);
+  PendingRead& read = reads_.at(id);
   if (timeline_.now_since()) return void(read.call = 0);  // settle_now() sends it
   if (!timeline_.takes_turn(id)) return;
   const bool lacks_id = read.lock != env::LockMode::none && !timeline_.id();  // its leader has taken its timestamp (P20)
@@ -220,7 +205,7 @@ void Coordinator::send_read(ReadId id) {
   if (locks) {
     locks_.stamp(read.request);
     read.request.lock = read.lock;
-    std::tie(read.request.earlier, read.request.earlier_cells) = few_keys_read();
+    std::tie(read.request.earlier, read.request.earlier_cells) = dependencies_.few_keys_read();
     read.request.sees_holders = options_.proves_locks && isolation_ == env::Isolation::read_committed;
   }
   if (read.request.parts > 0) read.request.index = indexes_.find(*read.request.scan, timeline_.read_ts());
@@ -252,7 +237,7 @@ std::optional<env::Lock> Coordinator::lock_to_prefetch(const env::KeyGuess& gues
 }
 
 /// PF1, PF2. False: the read has to be sent.
-bool Coordinator::answers_from_prefetched(ReadId id, Read& read) {
+bool Coordinator::answers_from_prefetched(ReadId id, PendingRead& read) {
   const bool locks = read.lock != env::LockMode::none;
   if (prefetched_.is_in_the_way(read.request) && DDB_KEEPS("PF2")) return discard_prefetched(), false;
   auto reply = prefetched_.answer(read.request);
@@ -285,7 +270,7 @@ void Coordinator::send_waiting_reads() {
 }
 
 /// P16, P20. With a fresh timestamp, a near replica or the cache would spare the trip to the leader.
-bool Coordinator::leader_can_confirm(const Read& read) const {
+bool Coordinator::leader_can_confirm(const PendingRead& read) const {
   const CurrentReads* current = timeline_.current();
   const bool fits = current ? read.lock == env::LockMode::none && current->admits(read.request) : !read.request.scan && !read.request.keys.empty();
   if (!fits || ranges_.reads_near(read.key)) return false;
@@ -373,14 +358,13 @@ void Coordinator::choose(ReadId id, proto::ReadReply reply) {
 }
 
 void Coordinator::take_read(ReadId id, proto::ReadReply&& reply) {
-  const Read& read = reads_.at(id);
+  const PendingRead& read = reads_.at(id);
   timeline_.note_confirmed(read.request, reply);
   if (read.guess != Guess::no) {
     prefetched_.note_reply(read.request, std::move(reply), timeline_.read_ts());
     return finish_read(id, proto::ReadReply{});
   }
-  note_spans(read, reply);
-  note_proofs(read, reply);
+  dependencies_.note_reply(read, reply, timeline_.read_ts());
   if (reply.index && reply.rest) indexes_.add(*reply.rest, read.request.read_ts, *reply.index);
   finish_read(id, std::move(reply));
 }
@@ -390,7 +374,7 @@ void Coordinator::move_reads(ReadId id, proto::ReadReply reply) {
   moving_ = true;
   const Timestamp at = reply.read_ts;
   const proto::ReadRequest& asked = reads_.at(id).request;
-  const bool validated = reply.validated && std::pair{asked.earlier, asked.earlier_cells} == few_keys_read();  // K16: another read may have come between
+  const bool validated = reply.validated && std::pair{asked.earlier, asked.earlier_cells} == dependencies_.few_keys_read();  // K16: another read may have come between
   const auto passed = [this, id, at, statement = statement_, reply = std::move(reply)] {
     if (statement != statement_) return;
     moving_ = false;
@@ -406,37 +390,7 @@ void Coordinator::move_reads(ReadId id, proto::ReadReply reply) {
     if (reads_.contains(id)) finish_read(id, std::unexpected(std::move(error)));
     send_waiting_reads();
   };
-  validated ? passed() : validate_reads(timeline_.read_ts(), at, passed, failed);
-}
-
-/// K16: all that was read, if that is a few single keys; else none.
-std::pair<std::vector<Bytes>, std::vector<env::Cells>> Coordinator::few_keys_read() {
-  if (!spans_.has_at_most(earlier_keys_max)) return {};
-  std::vector<Bytes> keys;
-  std::vector<env::Cells> cells;
-  keys.reserve(spans_.spans().size());
-  for (const env::KeySpan& span : spans_.spans()) {
-    if (!env::is_point(span) || span.start.size() > earlier_key_bytes_max) return {};
-    keys.push_back(span.start);
-    if (span.cells == env::all_cells) continue;
-    cells.resize(keys.size(), env::all_cells);
-    cells.back() = span.cells;
-  }
-  return {std::move(keys), std::move(cells)};
-}
-
-/// K2: every span.
-void Coordinator::validate_reads(Timestamp since, Timestamp at, std::function<void()> passed, std::function<void(Error)> failed) {
-  validate(since, at, spans_.spans(), std::move(passed), std::move(failed));
-}
-
-/// Others' locks are found out about at once: nobody waits for this one, which holds none (K1).
-void Coordinator::validate(Timestamp since, Timestamp at, std::vector<env::KeySpan> spans, std::function<void()> passed,
-                           std::function<void(Error)> failed) {
-  if (!DDB_KEEPS("K2")) return passed();
-  txn::validate(calls_, ranges_, {{timeline_.id(), at}, since, at, std::move(spans), steps_, cache()},
-                {.passed = std::move(passed), .failed = std::move(failed),
-                 .met = [this](const proto::Locked& locked, std::function<void()> again) { recovery_.clear_away(locked, std::move(again)); }});
+  validated ? passed() : revalidator_.validate_reads(timeline_.read_ts(), at, passed, failed);
 }
 
 void Coordinator::next_statement(bool again) {
@@ -448,36 +402,12 @@ void Coordinator::next_statement(bool again) {
   ++statement_;  // a failed statement may leave a validation or a request for a timestamp behind
   moving_ = false;
   wanted_.mark_stale();
-  const Timestamp read_ts = timeline_.end_statement();
-  again ? statements_.repeat() : statements_.end(read_ts);
-  again ? checks_.repeat_statement() : checks_.end_statement(read_ts);
-  const bool has_locks = proofs_.has_locks() || has_unprovable_lock_;  // K21: also those that this statement has taken
-  if (!again && (reads_under_locks_ || (has_locks && DDB_KEEPS("K21.first")))) proofs_.note_reads(spans_.spans(), read_ts);
-  if (!again) reads_under_locks_ = has_locks;
-  spans_ = SpanSet{options_.read_spans_max};
+  dependencies_.end_statement(again, timeline_.end_statement());
 }
 
 void Coordinator::choose_snapshot(env::Snapshot source) {
   if (source == env::Snapshot::fresh) return timeline_.needs_confirmation() ? end_reuse() : void();
   if (!wanted_.is_wanted()) timeline_.borrow_snapshot(source);
-}
-
-void Coordinator::add_reads(env::ReadSet reads) {
-  for (env::KeySpan& span : reads.spans) note_read(std::move(span));
-  for (Bytes& step : reads.steps) steps_.add(std::move(step));
-}
-
-void Coordinator::keep(std::span<const Bytes> keys, bool alone) {
-  for (const Bytes& key : options_.proves_locks ? keys : std::span<const Bytes>{}) {
-    proofs_.note_explicit(key);
-    reads_under_locks_ = true;
-    has_unprovable_lock_ = has_unprovable_lock_ || ranges_.reads_near(key) || (cache() != nullptr && cache()->knows(key));
-  }
-  if (isolation_ == env::Isolation::serializable) return;  // it keeps everything
-  alone = alone && DDB_KEEPS("P13.locks");
-  for (const Bytes& key : keys) {
-    isolation_ == env::Isolation::read_committed ? statements_.keep(key, alone, next_step()) : checks_.add(kept_span(key, alone), next_step());
-  }
 }
 
 void Coordinator::read_anew() {
@@ -488,101 +418,12 @@ void Coordinator::read_anew() {
   timeline_.read_anew();
 }
 
-/// The commit validates the span. `since` only counts at read committed, where rest_on_statements() has to follow.
-void Coordinator::depend_on(env::KeySpan span, Timestamp since) {
-  isolation_ == env::Isolation::read_committed ? statements_.add(std::move(span), since) : validated_.add(std::move(span));
-  commit_spans_.clear();
-}
-
-/// P13: what is to be unchanged is looked at since the oldest of it was read. Something may have changed before it was read itself:
-/// then each part is validated for its own time.
-void Coordinator::rest_on_statements() {
-  Timestamp oldest;
-  for (auto part = statements_.after({}); part; part = statements_.after(part->since)) {
-    if (!oldest) oldest = part->since;
-    for (env::KeySpan& span : part->spans) validated_.add(std::move(span));
-  }
-  timeline_.rest_on(writes_.oldest_read(oldest));
-}
-
-/// One part after the other: there may be as many as statements.
-void Coordinator::validate_statements(Statements& statements, Timestamp after, Timestamp at, std::function<void()> passed,
-                                      std::function<void(Error)> failed) {
-  auto part = statements.after(after);
-  if (!part) return passed();
-  const auto next = [this, &statements, since = part->since, at, passed = std::move(passed), failed] {
-    calls_.got_on();
-    validate_statements(statements, since, at, passed, failed);
-  };
-  validate(part->since, at, std::move(part->spans), next, failed);
-}
-
-/// P13, for the spilled writes from this batch on. One batch at a time is in memory.
-void Coordinator::validate_spilled(size_t batch, Timestamp at, std::function<void()> passed, std::function<void(Error)> failed) {
-  const Spilled& spilled = writes_.spilled();
-  const size_t end = spilled != nullptr ? spilled->batches.size() : 0;
-  while (batch < end && !spilled->batches[batch].since) ++batch;
-  if (batch == end) return passed();
-  const auto writes = spilled->read(batch);
-  if (!writes) return failed(writes.error());
-  const auto statements = std::make_shared<Statements>();  // `next` keeps it alive
-  statements->add(*writes);
-  const auto next = [this, statements, batch, at, passed = std::move(passed), failed] { validate_spilled(batch + 1, at, passed, failed); };
-  validate_statements(*statements, {}, at, next, failed);
-}
+void Coordinator::rest_on_statements() { timeline_.rest_on(writes_.oldest_read(dependencies_.rest_on_statements())); }
 
 void Coordinator::finish_read(ReadId id, Result<proto::ReadReply>&& reply) {
   reads_.erase(id);
   effects_.reads.emplace_back(id, std::move(reply));
   leave_choice(id);
-}
-
-/// What was read, empty gaps included: all of it is validated at commit (P4, P12).
-void Coordinator::note_spans(const Read& read, const proto::ReadReply& reply) {
-  const proto::ReadRequest& request = read.request;
-  if (read.speculative) {
-    if (reply.rows.size() >= options_.step_rows) steps_.add(reply.rows.back().key);
-    return;
-  }
-  const env::Cells selected = selected_cells(request.select);
-  const env::Cells of_keys = read.lock != env::LockMode::none ? env::all_cells : request.select.empty() ? read.cells : selected;
-  for (size_t i = 0; i < request.keys.size(); ++i) {
-    if (i + reply.busy.size() >= request.keys.size()) break;  // the busy ones are the last, and are read once they are locked
-    const bool referred = read.lock == env::LockMode::key_share && request.absent_lock == env::LockMode::none && reply.values[i];
-    if (!referred || !checks_.add_existing(request.keys[i], next_step()))
-      note_span(env::with_cells(span_of(request.keys[i]), of_keys), read.validated);
-  }
-  if (!request.scan) return;
-  if (is_long(request, reply)) steps_.add(request.reverse ? reply.rest->end : reply.rest->start);
-  for (const Bytes& cut : reply.cuts) steps_.add(cut);
-  env::KeySpan span = *request.scan;
-  span.cells = selected;
-  if (reply.rest && request.reverse) span.start = reply.rest->end;
-  if (reply.rest && !request.reverse) span.end = reply.rest->start;
-  if (span.end.empty() || span.start < span.end) note_span(std::move(span), read.validated);
-}
-
-/// A page of many rows, or one that ended before it had those asked for: its range had looked at enough.
-bool Coordinator::is_long(const proto::ReadRequest& request, const proto::ReadReply& reply) const {
-  return reply.rest && (reply.rows.size() >= options_.step_rows || reply.rows.size() < request.rows_max);
-}
-
-void Coordinator::note_span(env::KeySpan span, bool validated) {
-  if (DDB_KEEPS("P12") && validated && isolation_ != env::Isolation::serializable) checks_.add(span, next_step());
-  spans_.add(std::move(span));
-}
-
-/// What is read as a whole is to be unchanged, whoever refers to it.
-const std::vector<env::KeySpan>& Coordinator::commit_spans() {
-  SpanSet& strict = isolation_ == env::Isolation::serializable ? spans_ : validated_;
-  if (checks_.existing().empty()) return strict.spans();
-  if (!commit_spans_.empty()) return commit_spans_;
-  commit_spans_ = strict.spans();
-  for (const Bytes& key : checks_.existing()) {
-    if (!strict.covers(key)) commit_spans_.push_back(env::with_cells(span_of(key), env::only_existence));
-  }
-  std::ranges::sort(commit_spans_, {}, &env::KeySpan::start);
-  return commit_spans_;
 }
 
 uint64_t Coordinator::lock(std::vector<Bytes> keys, env::Lock mode, bool waits) {
@@ -605,34 +446,6 @@ Coordinator::ReadId Coordinator::add_lock(std::vector<Bytes> keys, env::Lock mod
   return add_read(key, std::move(request), locks ? mode.mode : env::LockMode::none, guess);
 }
 
-/// K21. A key without a row needs no proof: P3 decides who inserts it. Above read committed, a lock does not promise that the
-/// transaction sees its earlier holders.
-void Coordinator::note_proofs(const Read& read, const proto::ReadReply& reply) {
-  if (read.lock == env::LockMode::none || reply.from_cache || !options_.proves_locks) return;
-  const Timestamp since = read.request.sees_holders ? timeline_.read_ts() : std::max(timeline_.read_ts(), reply.lock_floor);
-  for (size_t i = 0; i + reply.busy.size() < read.request.keys.size(); ++i) {
-    if (reply.values[i]) proofs_.note_lock(read.request.keys[i], read.lock, timeline_.read_ts(), since, next_step());
-  }
-}
-
-/// K21: a proof travels with the write or the validation of its row.
-void Coordinator::plan_proofs(const std::vector<env::Write>& writes) {
-  if (!proofs_.has_locks() && !has_unprovable_lock_) return;
-  if (isolation_ == env::Isolation::snapshot) proofs_.note_reads(spans_.spans(), timeline_.read_ts());
-  proofs_.note_writes(writes, writes_.spilled() != nullptr);
-  if (!proofs_.guards_reads()) return;
-  for (const auto& [key, mode, read_ts] : proofs_.unwritten())
-    if (mode != env::LockMode::key_share || !checks_.add_existing(key, step_)) depend_on(span_of(key), read_ts);
-  if (has_unprovable_lock_ || proofs_.is_full()) validate_guarded_reads();
-}
-
-/// K23.
-void Coordinator::validate_guarded_reads() {
-  for (env::KeySpan& span : proofs_.take_guarded_reads()) {
-    if (DDB_KEEPS("K23")) depend_on(std::move(span), proofs_.reads_since());
-  }
-}
-
 /// Returns the conflict with which the attempt ends.
 Error Coordinator::note_unproven(const proto::UnprovenLock& lock) {
   if (!unproven_) unproven_ = lock;
@@ -650,7 +463,7 @@ void Coordinator::retry_unproven() {
   if (unproven_->why == Why::taken || ++failed_proofs_ > failed_proofs_max) return finish(std::unexpected(std::move(refusal_)));
   timeline_.raise_latest_read(unproven_->floor);  // RC6
   if (unproven_->why == Why::early) return ++restarts_, start_over();
-  validate_guarded_reads();
+  dependencies_.validate_guarded_reads();
   if (isolation_ == env::Isolation::read_committed) rest_on_statements();
   refresh();
 }
@@ -675,9 +488,7 @@ void Coordinator::leave(bool committed) {
 void Coordinator::unlock_since(env::LockMark mark) {
   DDB_ASSERT(phase_ == Phase::open);
   discard_prefetched();
-  statements_.forget_after(mark.step);
-  proofs_.forget_after(mark.step);
-  if (mark.undoes_reads && isolation_ != env::Isolation::serializable) checks_.forget_after(mark.step);
+  dependencies_.forget_after(mark);
   locks_.release_after(mark.locked);
 }
 
@@ -699,7 +510,7 @@ void Coordinator::stop_waiting(const Error& why) {
     if (read.lock != env::LockMode::none && read.request.waits) waiting.push_back(id);
   }
   for (const ReadId id : waiting) {
-    const Read& read = reads_.at(id);
+    const PendingRead& read = reads_.at(id);
     calls_.cancel(read.call);
     finish_read(id, std::unexpected(locks_.stop_waiting(read.key, why)));
   }
@@ -725,21 +536,18 @@ void Coordinator::commit(std::vector<env::Write> writes) {
   writes_.judge_room(writes);
   if (isolation_ == env::Isolation::read_committed) {
     next_statement(false);
-    statements_.add_locks(writes);
+    dependencies_.statements().add_locks(writes);
   }
   if (DDB_KEEPS("P1") && writes.empty()) return finish(timeline_.latest_read());
-  for (ValidatedReads::Entry& entry : checks_.take()) {
-    for (const env::KeySpan& span : entry.spans.spans()) depend_on(span, entry.since);
-  }
-  plan_proofs(writes);
-  writes_.assign(std::move(writes), has_read_much(), contended_);
+  dependencies_.plan_commit(writes, writes_.spilled() != nullptr, timeline_.read_ts());
+  writes_.assign(std::move(writes), dependencies_.has_read_much(), contended_);
   if (isolation_ == env::Isolation::read_committed) rest_on_statements();
   start_over(timeline_.id() || !DDB_KEEPS("P2.c0") ? std::max(timeline_.latest_read(), Timestamp{1}) : Timestamp{});
   wanted_.allow_spare(is_blind());
 }
 
 /// P14: nothing about it depends on a timestamp yet, and one request commits it.
-bool Coordinator::is_blind() { return !timeline_.id() && !timeline_.has_read() && commit_spans().empty() && fits_one_request() && in_one_range({}); }
+bool Coordinator::is_blind() { return !timeline_.id() && !timeline_.has_read() && dependencies_.commit_spans().empty() && fits_one_request() && in_one_range({}); }
 
 /// A new attempt, at a new C0 (P2). The first one may take a C0 that the gateway has already, above the timestamp that this
 /// transaction has asked for itself and reads at: so it is above all that had ended before this one began. What others
@@ -761,7 +569,7 @@ void Coordinator::start_attempt(Timestamp c0) {
   phase_ = Phase::committing;
   in_doubt_ = false;
   unproven_.reset();
-  Validation reads{attempt_id(), read_ts, c0, commit_spans(), {}, cache()};
+  Validation reads{attempt_id(), read_ts, c0, dependencies_.commit_spans(), {}, cache()};
   several_ranges_ = !in_one_range(reads.spans);
   Timestamp latest = latest_;
   if (several_ranges_) {
@@ -773,8 +581,7 @@ void Coordinator::start_attempt(Timestamp c0) {
   }
   if (!several_ranges_ && fits_one_request()) {
     auto there = existence_reads_in(reads.spans);
-    const bool has_later_reads = options_.proves_locks && timeline_.latest_read() > read_ts;  // P23
-    auto proofs = proofs_in(has_later_reads ? with_read_times(proofs_.list(), *writes_.in_memory(), statements_, read_ts) : proofs_.list(), *writes_.in_memory(), reads.spans);
+    auto proofs = proofs_in(add_read_times(dependencies_.proofs(), read_ts), *writes_.in_memory(), reads.spans);
     request_ = writes_.put_into(
         proto::CommitRequest{.attempt = attempt_id(), .read_ts = c0_is_spare_ ? proto::never_read : read_ts, .writes = {},
                              .read_spans = std::move(reads.spans), .latest = latest, .there = std::move(there),
@@ -817,17 +624,24 @@ bool Coordinator::in_one_range(const std::vector<env::KeySpan>& spans) const {
 
 /// P2: above a set number of keys there is no STAGING, nor where validation takes its time.
 std::shared_ptr<Attempt> Coordinator::make_attempt(Timestamp read_ts) {
-  AttemptPlan plan{attempt_id(), read_ts, writes_.in_memory(), commit_spans(), steps_, writes_.makes_room(), cache(), writes_.spilled(), proofs_.list()};
+  AttemptPlan plan{attempt_id(), read_ts, writes_.in_memory(), dependencies_.commit_spans(), dependencies_.steps(), writes_.makes_room(), cache(), writes_.spilled(), dependencies_.proofs()};
   plan.sends_riders = options_.sends_riders;
   writes_.add_steps(plan.steps);
   Attempt::Events events{.committed = [this](Timestamp ts) { finish(ts); },
                          .failed = [this](Error error) { commit_refused(std::move(error)); },
                          .want_timestamp = [this] { wanted_.ask(); }};
   if (writes_.in_memory()->size() <= options_.staging_keys_max && fits_one_request()) {
-    if (options_.proves_locks && timeline_.latest_read() > read_ts) plan.proofs = with_read_times(plan.proofs, *writes_.in_memory(), statements_, read_ts);
+    plan.proofs = add_read_times(std::move(plan.proofs), read_ts);
     return std::make_shared<StagedAttempt>(calls_, recovery_, ranges_, std::move(plan), std::move(events));
   }
   return std::make_shared<LargeAttempt>(calls_, recovery_, ranges_, std::move(plan), options_.pieces, std::move(events));
+}
+
+/// P23.
+ProofList Coordinator::add_read_times(ProofList proofs, Timestamp read_ts) {
+  const bool has_later_reads = options_.proves_locks && timeline_.latest_read() > read_ts;
+  if (!has_later_reads) return proofs;
+  return with_read_times(std::move(proofs), *writes_.in_memory(), dependencies_.statements(), read_ts);
 }
 
 /// P8.
@@ -929,7 +743,7 @@ void Coordinator::settled(std::optional<Timestamp> commit_ts) {
 /// A conflict at a key that was read has changed what it read; one elsewhere, or with nobody's write, may not have.
 bool Coordinator::may_be_repeatable() const {
   if (refusal_.code != Code::conflict || timeline_.is_given() || refreshes_ >= refreshes_max) return false;
-  return !spans_.covers(refusal_.detail);
+  return !dependencies_.covers(refusal_.detail);
 }
 
 /// K2.
@@ -942,7 +756,7 @@ void Coordinator::refresh() {
 void Coordinator::refresh_at(Timestamp fresh) {
   const auto passed = [this, fresh] {
     if (phase_ != Phase::refreshing) return;
-    if (isolation_ == env::Isolation::read_committed) statements_.join(fresh);
+    if (isolation_ == env::Isolation::read_committed) dependencies_.statements().join(fresh);
     timeline_.move_to(fresh);
     ++restarts_;
     start_over();
@@ -951,11 +765,12 @@ void Coordinator::refresh_at(Timestamp fresh) {
     if (phase_ == Phase::refreshing) finish(std::unexpected(std::move(refusal_)));
   };
   if (isolation_ == env::Isolation::read_committed) {
-    if (refreshes_ == 1) statements_.add(*writes_.in_memory());
-    writes_.add_steps(steps_);
-    return validate_statements(statements_, {}, fresh, [this, fresh, passed, failed] { validate_spilled(0, fresh, passed, failed); }, failed);
+    if (refreshes_ == 1) dependencies_.statements().add(*writes_.in_memory());
+    dependencies_.add_write_steps(writes_);
+    const auto then_spilled = [this, fresh, passed, failed] { revalidator_.validate_spilled(writes_, 0, fresh, passed, failed); };
+    return revalidator_.validate_statements(dependencies_.statements(), {}, fresh, then_spilled, failed);
   }
-  validate_reads(timeline_.read_ts(), fresh, passed, failed);
+  revalidator_.validate_reads(timeline_.read_ts(), fresh, passed, failed);
 }
 
 /// unknown_outcome only when it is true: not when no copy has left.

@@ -17,7 +17,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -26,15 +25,17 @@
 #include "base/result.hpp"
 #include "proto/range.hpp"
 #include "txn/attempt.hpp"
+#include "txn/dependencies.hpp"
 #include "txn/lock_holder.hpp"
+#include "txn/lock_proofs.hpp"
+#include "txn/obstacle.hpp"
 #include "txn/options.hpp"
+#include "txn/pending_read.hpp"
 #include "txn/prefetched_rows.hpp"
 #include "txn/read_indexes.hpp"
+#include "txn/revalidator.hpp"
 #include "txn/row_wait.hpp"
-#include "txn/span_set.hpp"
-#include "txn/statements.hpp"
 #include "txn/timeline.hpp"
-#include "txn/validated_reads.hpp"
 #include "txn/wanted_timestamp.hpp"
 #include "txn/write_set.hpp"
 
@@ -68,10 +69,10 @@ class Coordinator {
   uint64_t read(Bytes key, proto::ReadRequest request);
   /// R7: the same, but nothing joins the read set before note_read().
   uint64_t read_speculatively(Bytes key, proto::ReadRequest request);
-  void note_read(env::KeySpan span) { note_span(std::move(span), validates_); }
+  void note_read(env::KeySpan span) { dependencies_.note_span(std::move(span), validates_); }
   /// As env::KvTxn.
-  env::ReadSet read_set() { return {spans_.spans(), steps_.keys()}; }
-  void add_reads(env::ReadSet reads);
+  env::ReadSet read_set() { return {dependencies_.spans(), dependencies_.steps().keys()}; }
+  void add_reads(env::ReadSet reads) { dependencies_.add_reads(std::move(reads), validates_); }
   /// Reads one key as it is now, without a timestamp: the first read of a transaction that is likely to read and write nothing
   /// else. If it does, it takes a timestamp then, at which the key has to be unchanged (K2). `asked`: the caller has sent this request
   /// already, as the transaction's first, and will answer the one that is to be sent with what came.
@@ -95,7 +96,7 @@ class Coordinator {
   void keep_locks() { locks_.keep_locks(); }
   bool has_locks() const { return !locks_.rows().empty(); }
   /// As env::KvTxn. No read may be under way; take_locks() comes before the first.
-  env::LockMark lock_mark() const { return {locks_.rows().size(), step_}; }
+  env::LockMark lock_mark() const { return {locks_.rows().size(), dependencies_.step()}; }
   void unlock_since(env::LockMark mark);
   env::HeldLocks pass_locks();
   void take_locks(const env::HeldLocks& locks);
@@ -116,7 +117,7 @@ class Coordinator {
   /// P20: before the first read of a lone query. `known`: any timestamp that the oracle has given. choose_snapshot(fresh) ends it.
   void read_current(Timestamp known);
   bool reuses_snapshot() const { return timeline_.reuses_snapshot(); }
-  void keep(std::span<const Bytes> keys, bool alone);
+  void keep(std::span<const Bytes> keys, bool alone) { dependencies_.keep(keys, alone); }
   /// Nobody wants its answer any more. An id that was answered: nothing.
   void drop(uint64_t id);
 
@@ -172,70 +173,32 @@ class Coordinator {
  private:
   enum class Phase { open, starting, committing, settling, refreshing, over };
 
-  /// A lock of another transaction that is being committed.
-  struct Obstacle {
-    Timestamp holder;
-    Bytes key;
-
-    explicit Obstacle(const proto::Locked& locked) : holder{locked.attempt.id}, key{locked.keys.empty() ? locked.anchor : locked.keys.front()} {}
-    Error as_error() const;
-  };
-
-  /// Whether a read is a prefetch, and whether that may move read_ts.
-  enum class Guess : uint8_t { no, fixed, movable };
-
-  struct Read {
-    Bytes key;
-    proto::ReadRequest request;
-    env::LockMode lock = env::LockMode::none;
-    bool validated = false;  // P12
-    Calls::CallId call = 0;  // zero: waits for read_ts
-    std::optional<Obstacle> obstacle{};  // that its last answer named
-    bool speculative = false;            // R7
-    Guess guess = Guess::no;
-    bool waits_later = false;            // PF2: it asks without waiting first
-    env::Cells cells = env::all_cells;   // of its keys, unless it locks them or has a selection (CV1)
-  };
   using ReadId = uint64_t;
 
   // Reads.
   void choose(ReadId id, proto::ReadReply reply);
   void leave_choice(ReadId id);
   ReadId add_read(Bytes key, proto::ReadRequest&& request, env::LockMode lock, Guess guess = Guess::no);
-  bool answers_from_prefetched(ReadId id, Read& read);
+  bool answers_from_prefetched(ReadId id, PendingRead& read);
   proto::Errand errand() const { return begun_ || restarts_ > 0 ? proto::Errand::goes_on : proto::Errand::begins; }
   void send_read(ReadId id);
   void send_waiting_reads();
-  bool leader_can_confirm(const Read& read) const;
+  bool leader_can_confirm(const PendingRead& read) const;
   void end_reuse();
   void read_answered(ReadId id, proto::RangeReply&& reply);
   void take_read(ReadId id, proto::ReadReply&& reply);
   void move_reads(ReadId id, proto::ReadReply reply);
-  std::pair<std::vector<Bytes>, std::vector<env::Cells>> few_keys_read();
   void finish_read(ReadId id, Result<proto::ReadReply>&& reply);
-  void note_spans(const Read& read, const proto::ReadReply& reply);
-  bool is_long(const proto::ReadRequest& request, const proto::ReadReply& reply) const;
-  void note_span(env::KeySpan span, bool validated);
-  const std::vector<env::KeySpan>& commit_spans();
 
   // Row locks.
   ReadId add_lock(std::vector<Bytes> keys, env::Lock mode, bool waits, Guess guess);
-  uint32_t next_step() { return step_ < UINT32_MAX ? ++step_ : step_; }  // beyond that, nothing can be undone
-  void note_proofs(const Read& read, const proto::ReadReply& reply);
-  void plan_proofs(const std::vector<env::Write>& writes);
-  void validate_guarded_reads();
   Error note_unproven(const proto::UnprovenLock& lock);
   bool is_unproven(const Error& refusal) const;
   void retry_unproven();
   void must_wait(ReadId id, const proto::GiveWay& way);
   void leave(bool committed);
   void settle_now(Timestamp at);
-  void validate_reads(Timestamp since, Timestamp at, std::function<void()> passed, std::function<void(Error)> failed);
-  void validate(Timestamp since, Timestamp at, std::vector<env::KeySpan> spans, std::function<void()> passed, std::function<void(Error)> failed);
-  void depend_on(env::KeySpan span, Timestamp since);
   void rest_on_statements();
-  void validate_statements(Statements& statements, Timestamp after, Timestamp at, std::function<void()> passed, std::function<void(Error)> failed);
-  void validate_spilled(size_t batch, Timestamp at, std::function<void()> passed, std::function<void(Error)> failed);
 
   // Commit.
   void start_attempt(Timestamp c0);
@@ -258,9 +221,9 @@ class Coordinator {
   bool is_blind();
   bool in_one_range(const std::vector<env::KeySpan>& spans) const;
   ReadCache* cache() const { return usable_cache(options_); }
-  bool fits_one_request() const { return !has_read_much() && writes_.fits_one_request(); }
-  bool has_read_much() const { return steps_.size() > options_.whole_steps_max && isolation_ == env::Isolation::serializable; }
+  bool fits_one_request() const { return !dependencies_.has_read_much() && writes_.fits_one_request(); }
   std::shared_ptr<Attempt> make_attempt(Timestamp read_ts);
+  ProofList add_read_times(ProofList proofs, Timestamp read_ts);
 
   Phase phase_ = Phase::open;
   const OneRange one_range_;
@@ -273,29 +236,21 @@ class Coordinator {
   Recovery recovery_{calls_, ranges_};
 
   ReadId last_read_ = 0;
-  std::map<ReadId, Read> reads_;
+  std::map<ReadId, PendingRead> reads_;
   std::vector<std::pair<ReadId, proto::ReadReply>> cache_hits_;  // answered by the next take()
   PrefetchedRows prefetched_;
   ReadIndexes indexes_;
   const env::Isolation isolation_;
-  SpanSet spans_;
-  Steps steps_;              // of these
-  SpanSet validated_;        // P12, P13: what a commit rests on that is not serializable; else empty
-  ValidatedReads checks_{options_.read_spans_max};  // the same until the commit, and the rows that have to exist
+  Dependencies dependencies_{ranges_, options_};
+  Revalidator revalidator_{calls_, recovery_, ranges_, options_, timeline_, dependencies_};
   bool validates_ = false;
-  Statements statements_;    // P13: those that are over
   uint32_t statement_ = 0;   // counts them
   bool begun_ = false;       // there is an answer already: to refuse what follows would waste that (U11)
   bool moving_ = false;              // what was read is being validated at the timestamp of a read for an update (K2)
   env::Cells cells_ = env::all_cells;       // see read_cells()
-  std::vector<env::KeySpan> commit_spans_;  // with the rows that only have to exist; empty: not known yet
 
   LockHolder locks_{calls_, ranges_, options_, timeline_};
   RowWait row_wait_{calls_, recovery_, timeline_, locks_};
-  uint32_t step_ = 0;                // as env::LockMark's
-  LockProofs proofs_{options_.read_spans_max};
-  bool reads_under_locks_ = false;   // the present statement may rely on locks
-  bool has_unprovable_lock_ = false;  // E1
   std::optional<proto::UnprovenLock> unproven_;  // the first of the present attempt
   uint32_t failed_proofs_ = 0;
   Bytes contended_;                  // K15: the last row that another transaction had locked or changed; empty: none
