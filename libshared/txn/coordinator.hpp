@@ -17,9 +17,10 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <optional>
+#include <span>
+#include <utility>
 #include <vector>
 
 #include "base/result.hpp"
@@ -32,7 +33,7 @@
 #include "txn/options.hpp"
 #include "txn/pending_read.hpp"
 #include "txn/prefetched_rows.hpp"
-#include "txn/read_indexes.hpp"
+#include "txn/reader.hpp"
 #include "txn/revalidator.hpp"
 #include "txn/row_wait.hpp"
 #include "txn/timeline.hpp"
@@ -40,11 +41,6 @@
 #include "txn/write_set.hpp"
 
 namespace ddb::txn {
-
-struct ReadDone {
-  uint64_t id = 0;  // as read() gave it
-  Result<proto::ReadReply> reply;
-};
 
 /// What the coordinator wants done, drained by take().
 struct Effects {
@@ -66,30 +62,32 @@ class Coordinator {
 
   /// Reads keys, then a page of a scan, all within the range that holds `key`. request.read_ts is filled in. Returns an id.
   /// Errors of reads: conflict, too_old, unavailable, try_again, and what the range says.
-  uint64_t read(Bytes key, proto::ReadRequest request);
+  uint64_t read(Bytes key, proto::ReadRequest request) { return reader_.read(std::move(key), std::move(request)); }
   /// R7: the same, but nothing joins the read set before note_read().
-  uint64_t read_speculatively(Bytes key, proto::ReadRequest request);
-  void note_read(env::KeySpan span) { dependencies_.note_span(std::move(span), validates_); }
+  uint64_t read_speculatively(Bytes key, proto::ReadRequest request) {
+    return reader_.read_speculatively(std::move(key), std::move(request));
+  }
+  void note_read(env::KeySpan span) { dependencies_.note_span(std::move(span), reader_.validates_reads()); }
   /// As env::KvTxn.
   env::ReadSet read_set() { return {dependencies_.spans(), dependencies_.steps().keys()}; }
-  void add_reads(env::ReadSet reads) { dependencies_.add_reads(std::move(reads), validates_); }
+  void add_reads(env::ReadSet reads) { dependencies_.add_reads(std::move(reads), reader_.validates_reads()); }
   /// Reads one key as it is now, without a timestamp: the first read of a transaction that is likely to read and write nothing
   /// else. If it does, it takes a timestamp then, at which the key has to be unchanged (K2). `asked`: the caller has sent this request
   /// already, as the transaction's first, and will answer the one that is to be sent with what came.
-  uint64_t read_now(Bytes key, bool asked = false);
+  uint64_t read_now(Bytes key, bool asked = false) { return reader_.read_now(std::move(key), asked); }
   /// Locks keys of one range and reads them; read_ts moves up where one has changed since, all earlier reads with it (K2, K6). One key is
   /// waited for if `waits`; else the reply names the first that others have locked, and all after it. try_again: too many wait for it; deadlock.
-  uint64_t lock(std::vector<Bytes> keys, env::Lock mode, bool waits);
+  uint64_t lock(std::vector<Bytes> keys, env::Lock mode, bool waits) { return reader_.add_lock(std::move(keys), mode, waits, Guess::no); }
   uint64_t read_for_update(Bytes key) { return lock({std::move(key)}, env::LockMode::no_key_update, true); }
   /// PF1 to PF3: reads keys of one range for later reads, with the lock that lock_to_prefetch() has named. Its reply says nothing.
   /// `may_move`: nothing depends on read_ts yet.
   uint64_t prefetch(std::vector<Bytes> keys, env::Lock mode, bool may_move);
   /// Nullopt: the key is not to be prefetched.
-  std::optional<env::Lock> lock_to_prefetch(const env::KeyGuess& guess) const;
-  const PrefetchedRows& prefetched() const { return prefetched_; }
+  std::optional<env::Lock> lock_to_prefetch(const env::KeyGuess& guess) const { return reader_.lock_to_prefetch(guess); }
+  const PrefetchedRows& prefetched() const { return reader_.prefetched(); }
   /// As env::KvTxn. Discarding also ends the guesses that are under way.
-  bool has_prefetched() const { return prefetched_.has_rows_at(timeline_.has_read() ? timeline_.read_ts() : timeline_.latest_read()); }
-  void discard_prefetched();
+  bool has_prefetched() const { return prefetched().has_rows_at(has_read() ? read_ts() : timeline_.latest_read()); }
+  void discard_prefetched() { reader_.discard_prefetched(); }
   /// The transaction has begun a read; at read committed, its statement.
   bool has_read() const { return timeline_.has_read(); }
   /// K10: says that it lives, where it has locks. To be called every few seconds while it has.
@@ -100,26 +98,26 @@ class Coordinator {
   void unlock_since(env::LockMark mark);
   env::HeldLocks pass_locks();
   void take_locks(const env::HeldLocks& locks);
-  void read_anew();
+  void read_anew() { reader_.read_anew(); }
   /// Something waits for a lock, or may do so.
-  bool is_waiting() const;
+  bool is_waiting() const { return row_wait_.is_waiting() || reader_.is_waiting(); }
   /// That ends with this error; of `busy` the key is filled in.
   void stop_waiting(const Error& why);
   /// P12: as env::KvTxn::validate_reads().
-  void validate_reads(bool on) { validates_ = on; }
-  bool validates_reads() const { return validates_; }
+  void validate_reads(bool on) { reader_.validate_reads(on); }
+  bool validates_reads() const { return reader_.validates_reads(); }
   /// CV1: as env::KvTxn, for the keys of read().
-  void read_cells(env::Cells cells) { cells_ = cells; }
+  void read_cells(env::Cells cells) { reader_.read_cells(cells); }
   /// P13: as env::KvTxn. No read may be under way.
-  void next_statement(bool again);
+  void next_statement(bool again) { reader_.next_statement(again); }
   /// P16: as env::KvTxn. No read may be under way.
-  void choose_snapshot(env::Snapshot source);
+  void choose_snapshot(env::Snapshot source) { reader_.choose_snapshot(source); }
   /// P20: before the first read of a lone query. `known`: any timestamp that the oracle has given. choose_snapshot(fresh) ends it.
   void read_current(Timestamp known);
   bool reuses_snapshot() const { return timeline_.reuses_snapshot(); }
   void keep(std::span<const Bytes> keys, bool alone) { dependencies_.keep(keys, alone); }
   /// Nobody wants its answer any more. An id that was answered: nothing.
-  void drop(uint64_t id);
+  void drop(uint64_t id) { reader_.drop(id); }
 
   /// Ends the transaction; no read may be under way. No key twice.
   /// Errors: conflict, exists (certain: it is aborted), unavailable and try_again (nothing was done), unknown_outcome, and
@@ -173,34 +171,8 @@ class Coordinator {
  private:
   enum class Phase { open, starting, committing, settling, refreshing, over };
 
-  using ReadId = uint64_t;
-
-  // Reads.
-  void choose(ReadId id, proto::ReadReply reply);
-  void leave_choice(ReadId id);
-  ReadId add_read(Bytes key, proto::ReadRequest&& request, env::LockMode lock, Guess guess = Guess::no);
-  bool answers_from_prefetched(ReadId id, PendingRead& read);
-  proto::Errand errand() const { return begun_ || restarts_ > 0 ? proto::Errand::goes_on : proto::Errand::begins; }
-  void send_read(ReadId id);
-  void send_waiting_reads();
-  bool leader_can_confirm(const PendingRead& read) const;
-  void end_reuse();
-  void read_answered(ReadId id, proto::RangeReply&& reply);
-  void take_read(ReadId id, proto::ReadReply&& reply);
-  void move_reads(ReadId id, proto::ReadReply reply);
-  void finish_read(ReadId id, Result<proto::ReadReply>&& reply);
-
-  // Row locks.
-  ReadId add_lock(std::vector<Bytes> keys, env::Lock mode, bool waits, Guess guess);
-  Error note_unproven(const proto::UnprovenLock& lock);
-  bool is_unproven(const Error& refusal) const;
-  void retry_unproven();
-  void must_wait(ReadId id, const proto::GiveWay& way);
   void leave(bool committed);
-  void settle_now(Timestamp at);
   void rest_on_statements();
-
-  // Commit.
   void start_attempt(Timestamp c0);
   bool renews_leases(const std::vector<env::KeySpan>& spans, const env::KeySpan& own);
   void send_commit();
@@ -211,6 +183,9 @@ class Coordinator {
   void settle(Error reason);
   void settle_answered(proto::RangeReply reply);
   void settled(std::optional<Timestamp> commit_ts);
+  Error note_unproven(const proto::UnprovenLock& lock);
+  bool is_unproven(const Error& refusal) const;
+  void retry_unproven();
   bool may_be_repeatable() const;
   void refresh();
   void refresh_at(Timestamp fresh);
@@ -218,6 +193,7 @@ class Coordinator {
   Error uncertainty(const Error& trouble, bool in_doubt) const;
   Error unsettled(const Error& trouble) const;
   proto::Attempt attempt_id() const { return {timeline_.id(), c0_}; }
+  proto::Errand errand() const { return restarts_ > 0 ? proto::Errand::goes_on : reader_.errand(); }
   bool is_blind();
   bool in_one_range(const std::vector<env::KeySpan>& spans) const;
   ReadCache* cache() const { return usable_cache(options_); }
@@ -229,33 +205,18 @@ class Coordinator {
   const OneRange one_range_;
   const Ranges& ranges_;
   const Options options_;
-  Timeline timeline_{options_};
-  WantedTimestamp wanted_;
-  Effects effects_;
   Calls calls_;
   Recovery recovery_{calls_, ranges_};
 
-  ReadId last_read_ = 0;
-  std::map<ReadId, PendingRead> reads_;
-  std::vector<std::pair<ReadId, proto::ReadReply>> cache_hits_;  // answered by the next take()
-  PrefetchedRows prefetched_;
-  ReadIndexes indexes_;
-  const env::Isolation isolation_;
+  Timeline timeline_{options_};
+  WantedTimestamp wanted_;
+  LockHolder locks_{calls_, ranges_, options_, timeline_};
   Dependencies dependencies_{ranges_, options_};
   Revalidator revalidator_{calls_, recovery_, ranges_, options_, timeline_, dependencies_};
-  bool validates_ = false;
-  uint32_t statement_ = 0;   // counts them
-  bool begun_ = false;       // there is an answer already: to refuse what follows would waste that (U11)
-  bool moving_ = false;              // what was read is being validated at the timestamp of a read for an update (K2)
-  env::Cells cells_ = env::all_cells;       // see read_cells()
-
-  LockHolder locks_{calls_, ranges_, options_, timeline_};
-  RowWait row_wait_{calls_, recovery_, timeline_, locks_};
-  std::optional<proto::UnprovenLock> unproven_;  // the first of the present attempt
-  uint32_t failed_proofs_ = 0;
-  Bytes contended_;                  // K15: the last row that another transaction had locked or changed; empty: none
+  Reader reader_{calls_, recovery_, ranges_, options_, timeline_, wanted_, locks_, dependencies_, revalidator_};
 
   WriteSet writes_{options_};
+  RowWait row_wait_{calls_, recovery_, timeline_, locks_};
   Timestamp c0_;                             // of the attempt under way
   Timestamp latest_;                         // that its range may commit it at by itself; zero: any
   std::shared_ptr<Attempt> attempt_;         // by locks; null: P8
@@ -270,6 +231,9 @@ class Coordinator {
   Error refusal_{};         // what the client hears once the attempt is settled as aborted
   uint32_t restarts_ = 0;
   uint32_t refreshes_ = 0;  // K2
+  std::optional<proto::UnprovenLock> unproven_;  // the first of the present attempt
+  uint32_t failed_proofs_ = 0;
+  std::optional<Result<Timestamp>> outcome_;  // until take()
 };
 
 }  // namespace ddb::txn
