@@ -10,6 +10,7 @@
 #include "txn/cell_reads.hpp"
 #include "txn/large_attempt.hpp"
 #include "txn/locked_rows.hpp"
+#include "txn/obstacle.hpp"
 #include "txn/read_times.hpp"
 #include "txn/staged_attempt.hpp"
 #include "txn/validation.hpp"
@@ -17,9 +18,6 @@
 namespace ddb::txn {
 
 namespace {
-
-constexpr uint32_t refreshes_max = 8;  // K2: then the conflict is heard of
-constexpr uint32_t failed_proofs_max = 8;  // of one commit
 
 using proto::RangeReply;
 
@@ -85,14 +83,14 @@ void Coordinator::give_up() {
   if (row_wait_.is_waiting()) locked.add(row_wait_.key());
   wanted_.end();
   reader_.give_up();
-  const Calls::Trouble trouble = calls_.trouble(call_);
   const Phase phase = phase_;
-  if (phase == Phase::starting) finish(std::unexpected(restarts_ > 0 ? refusal_ : unanswered({})));
+  if (phase == Phase::starting) finish(std::unexpected(retries_.restarts() > 0 ? refusal_ : unanswered({})));
   if (phase == Phase::refreshing) finish(std::unexpected(std::move(refusal_)));
-  if (phase == Phase::settling) finish(std::unexpected(unsettled(trouble.why)));
+  if (phase == Phase::settling) finish(std::unexpected(unsettled(calls_.trouble(settle_call_).why)));
   if (phase == Phase::committing && attempt_) finish(std::unexpected(uncertainty({}, attempt_->in_doubt())));
   if (phase == Phase::committing && !attempt_) {
-    finish(std::unexpected(uncertainty(obstacle_ ? obstacle_->as_error() : trouble.why, in_doubt_ || trouble.in_doubt)));
+    const Calls::Trouble trouble = one_range_commit_.trouble();
+    finish(std::unexpected(uncertainty(trouble.why, trouble.in_doubt)));
   }
   wanted_.withdraw_notice();
   calls_.clear();
@@ -123,9 +121,9 @@ bool Coordinator::is_unproven(const Error& refusal) const {
 void Coordinator::retry_unproven() {
   if (phase_ != Phase::settling) return;
   using Why = proto::UnprovenLock::Why;
-  if (unproven_->why == Why::taken || ++failed_proofs_ > failed_proofs_max) return finish(std::unexpected(std::move(refusal_)));
+  if (unproven_->why == Why::taken || !retries_.try_proof_again()) return finish(std::unexpected(std::move(refusal_)));
   timeline_.raise_latest_read(unproven_->floor);  // RC6
-  if (unproven_->why == Why::early) return ++restarts_, start_over();
+  if (unproven_->why == Why::early) return retries_.note_restart(), start_over();
   dependencies_.validate_guarded_reads();
   if (options_.isolation == env::Isolation::read_committed) rest_on_statements();
   refresh();
@@ -205,7 +203,7 @@ void Coordinator::start_attempt(Timestamp c0) {
   timeline_.offer_id(c0);
   c0_ = c0;
   phase_ = Phase::committing;
-  in_doubt_ = false;
+  one_range_commit_.begin_attempt();
   unproven_.reset();
   Validation reads{attempt_id(), read_ts, c0, dependencies_.commit_spans(), {}, cache()};
   several_ranges_ = !in_one_range(reads.spans);
@@ -220,10 +218,10 @@ void Coordinator::start_attempt(Timestamp c0) {
   if (!several_ranges_ && fits_one_request()) {
     auto there = existence_reads_in(reads.spans);
     auto proofs = proofs_in(add_read_times(dependencies_.proofs(), read_ts), *writes_.in_memory(), reads.spans);
-    request_ = writes_.put_into(
+    one_range_commit_.set_request(writes_.put_into(
         proto::CommitRequest{.attempt = attempt_id(), .read_ts = c0_is_spare_ ? proto::never_read : read_ts, .writes = {},
                              .read_spans = std::move(reads.spans), .latest = latest, .there = std::move(there),
-                             .minds_locks = true, .makes_room = writes_.makes_room(), .proofs = std::move(proofs)});
+                             .minds_locks = true, .makes_room = writes_.makes_room(), .proofs = std::move(proofs)}));
     return send_commit();
   }
   if (c0_is_spare_) return start_over();  // P14: locks would commit it at C0
@@ -234,14 +232,14 @@ void Coordinator::start_attempt(Timestamp c0) {
 /// E6: if only expired leases keep the commit from being one request, one read in each of their ranges renews them, and the attempt starts again.
 /// Otherwise a slow transaction would need two phases, and a busy cluster would become busier.
 bool Coordinator::renews_leases(const std::vector<env::KeySpan>& spans, const env::KeySpan& own) {
-  if (has_renewed_ || cache() == nullptr || !fits_one_request() || !in_one_range({})) return false;
+  if (retries_.has_renewed() || cache() == nullptr || !fits_one_request() || !in_one_range({})) return false;
   std::map<Bytes, Bytes> keys;  // by the start of their range
   for (const env::KeySpan& span : spans) {
     if (env::contains(own, span)) continue;
     if (!cache()->unchanged_until(span, timeline_.read_ts())) return false;
     keys.try_emplace(ranges_.range_of(span.start).start, span.start);
   }
-  has_renewed_ = !keys.empty();
+  if (!keys.empty()) retries_.note_renewal();
   const auto pending = std::make_shared<size_t>(keys.size());
   for (const auto& [range, key] : keys) {
     proto::ReadRequest request;
@@ -252,7 +250,7 @@ bool Coordinator::renews_leases(const std::vector<env::KeySpan>& spans, const en
       if (--*pending == 0 && phase_ == Phase::committing) start_attempt(c0_);
     });
   }
-  return has_renewed_;
+  return retries_.has_renewed();
 }
 
 bool Coordinator::in_one_range(const std::vector<env::KeySpan>& spans) const {
@@ -284,16 +282,14 @@ ProofList Coordinator::add_read_times(ProofList proofs, Timestamp read_ts) {
 
 /// P8.
 void Coordinator::send_commit() {
-  call_ = calls_.call(anchor(), request_, [this](Answer answer) { commit_answered(std::move(answer)); }, errand());
+  one_range_commit_.send(anchor(), [this](Answer answer) { commit_answered(std::move(answer)); }, errand());
 }
 
 void Coordinator::commit_answered(Answer answer) {
   if (phase_ != Phase::committing) return;
-  in_doubt_ = in_doubt_ || answer.in_doubt;
+  one_range_commit_.note_answer(answer);
   if (const auto* committed = std::get_if<proto::CommitReply>(&answer.reply)) return finish(committed->commit_ts);
-  obstacle_.reset();
   if (const auto* locked = std::get_if<proto::Locked>(&answer.reply)) {
-    obstacle_.emplace(*locked);
     return recovery_.clear_away(*locked, [this] {
       if (phase_ == Phase::committing) send_commit();
     });
@@ -314,9 +310,9 @@ void Coordinator::commit_refused(Error error) {
   // P13: a validation from the oldest timestamp also finds changes that the transaction has seen.
   const bool may_pass = error.code == Code::conflict && options_.proves_locks && options_.isolation == env::Isolation::read_committed && timeline_.has_read();
   if (attempt_) return attempt_->has_prepared() || may_pass || is_unproven(error) ? settle(std::move(error)) : finish(std::unexpected(std::move(error)));
-  if (in_doubt_) return settle(std::move(error));
+  if (one_range_commit_.in_doubt()) return settle(std::move(error));
   // Nothing of this attempt has been carried out, or ever will be.
-  if (error.code == Code::wrong_range && ++reroutes_ <= reroutes_max) return start_attempt(c0_);
+  if (error.code == Code::wrong_range && retries_.try_reroute()) return start_attempt(c0_);
   if (error.code == Code::usage && c0_is_spare_) return start_over();  // UP4
   if (!certain(error.code) && error.code != Code::wrong_range) return settle(std::move(error));
   finish(std::unexpected(std::move(error)));
@@ -327,8 +323,8 @@ void Coordinator::settle(Error reason) {
   if (attempt_) attempt_->abandon();
   phase_ = Phase::settling;
   refusal_ = std::move(reason);
-  call_ = calls_.call(anchor(), proto::SettleRequest{.attempt = attempt_id(), .anchor = anchor()},
-                      [this](Answer answer) { settle_answered(std::move(answer.reply)); });
+  settle_call_ = calls_.call(anchor(), proto::SettleRequest{.attempt = attempt_id(), .anchor = anchor()},
+                             [this](Answer answer) { settle_answered(std::move(answer.reply)); });
 }
 
 void Coordinator::settle_answered(RangeReply reply) {
@@ -360,7 +356,7 @@ void Coordinator::settled(std::optional<Timestamp> commit_ts) {
     return attempt_ ? attempt_->resolve_locks(std::nullopt, [wait](bool) { wait(); }) : wait();
   }
   if (is_unproven(refusal_)) return attempt_ ? attempt_->resolve_locks(std::nullopt, [this](bool) { retry_unproven(); }) : retry_unproven();
-  const bool cut_anew = refusal_.code == Code::wrong_range && ++reroutes_ <= reroutes_max;
+  const bool cut_anew = refusal_.code == Code::wrong_range && retries_.try_reroute();
   const bool unread = refusal_.code == Code::conflict && !timeline_.has_read();
   const bool again = cut_anew || unread || (refusal_.code == Code::usage && c0_is_spare_);
   if (!again && !may_be_repeatable()) {
@@ -372,7 +368,7 @@ void Coordinator::settled(std::optional<Timestamp> commit_ts) {
   const auto go_on = [this, again] {
     if (phase_ != Phase::settling) return;
     if (!again) return refresh();
-    ++restarts_;
+    retries_.note_restart();
     start_over();
   };
   attempt_ ? attempt_->resolve_locks(std::nullopt, [go_on](bool) { go_on(); }) : go_on();
@@ -380,13 +376,13 @@ void Coordinator::settled(std::optional<Timestamp> commit_ts) {
 
 /// A conflict at a key that was read has changed what it read; one elsewhere, or with nobody's write, may not have.
 bool Coordinator::may_be_repeatable() const {
-  if (refusal_.code != Code::conflict || timeline_.is_given() || refreshes_ >= refreshes_max) return false;
+  if (refusal_.code != Code::conflict || timeline_.is_given() || !retries_.may_refresh()) return false;
   return !dependencies_.covers(refusal_.detail);
 }
 
 /// K2.
 void Coordinator::refresh() {
-  ++refreshes_;
+  retries_.note_refresh();
   phase_ = Phase::refreshing;
   wanted_.ask();
 }
@@ -396,14 +392,14 @@ void Coordinator::refresh_at(Timestamp fresh) {
     if (phase_ != Phase::refreshing) return;
     if (options_.isolation == env::Isolation::read_committed) dependencies_.statements().join(fresh);
     timeline_.move_to(fresh);
-    ++restarts_;
+    retries_.note_restart();
     start_over();
   };
   const auto failed = [this](Error) {
     if (phase_ == Phase::refreshing) finish(std::unexpected(std::move(refusal_)));
   };
   if (options_.isolation == env::Isolation::read_committed) {
-    if (refreshes_ == 1) dependencies_.statements().add(*writes_.in_memory());
+    if (retries_.is_first_refresh()) dependencies_.statements().add(*writes_.in_memory());
     dependencies_.add_write_steps(writes_);
     const auto then_spilled = [this, fresh, passed, failed] { revalidator_.validate_spilled(writes_, 0, fresh, passed, failed); };
     return revalidator_.validate_statements(dependencies_.statements(), {}, fresh, then_spilled, failed);

@@ -26,10 +26,11 @@
 #include "base/result.hpp"
 #include "proto/range.hpp"
 #include "txn/attempt.hpp"
+#include "txn/commit_retries.hpp"
 #include "txn/dependencies.hpp"
 #include "txn/lock_holder.hpp"
 #include "txn/lock_proofs.hpp"
-#include "txn/obstacle.hpp"
+#include "txn/one_range_commit.hpp"
 #include "txn/options.hpp"
 #include "txn/pending_read.hpp"
 #include "txn/prefetched_rows.hpp"
@@ -158,7 +159,7 @@ class Coordinator {
   /// What was written since then matters to it; zero: not known yet.
   Timestamp oldest_ts() const { return timeline_.oldest(); }
   const Bytes& anchor() const { return writes_.anchor(); }  // after a commit() that writes
-  uint32_t restarts() const { return restarts_; }
+  uint32_t restarts() const { return retries_.restarts(); }
   bool over_several_ranges() const { return several_ranges_; }  // the last attempt was
   /// V4: the commit under way has to be renewed.
   bool has_attempt() const { return attempt_ != nullptr; }
@@ -193,7 +194,7 @@ class Coordinator {
   Error uncertainty(const Error& trouble, bool in_doubt) const;
   Error unsettled(const Error& trouble) const;
   proto::Attempt attempt_id() const { return {timeline_.id(), c0_}; }
-  proto::Errand errand() const { return restarts_ > 0 ? proto::Errand::goes_on : reader_.errand(); }
+  proto::Errand errand() const { return retries_.restarts() > 0 ? proto::Errand::goes_on : reader_.errand(); }
   bool is_blind();
   bool in_one_range(const std::vector<env::KeySpan>& spans) const;
   ReadCache* cache() const { return usable_cache(options_); }
@@ -220,19 +221,13 @@ class Coordinator {
   Timestamp c0_;                             // of the attempt under way
   Timestamp latest_;                         // that its range may commit it at by itself; zero: any
   std::shared_ptr<Attempt> attempt_;         // by locks; null: P8
+  OneRangeCommit one_range_commit_{calls_};
   bool several_ranges_ = false;
-  bool has_renewed_ = false;                 // E6
   bool c0_is_spare_ = false;                 // P14
-  std::shared_ptr<const proto::RangeRequestBody> request_;  // of P8
-  Calls::CallId call_ = 0;  // of P8, or the settling
-  bool in_doubt_ = false;   // a copy of P8's request may be under way, or may have been carried out
-  std::optional<Obstacle> obstacle_;  // that the last answer to P8's request named
-  int reroutes_ = 0;
+  Calls::CallId settle_call_ = 0;
   Error refusal_{};         // what the client hears once the attempt is settled as aborted
-  uint32_t restarts_ = 0;
-  uint32_t refreshes_ = 0;  // K2
+  CommitRetries retries_;
   std::optional<proto::UnprovenLock> unproven_;  // the first of the present attempt
-  uint32_t failed_proofs_ = 0;
   std::optional<Result<Timestamp>> outcome_;  // until take()
 };
 
