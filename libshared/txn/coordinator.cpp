@@ -105,6 +105,7 @@ void Coordinator::read_current(Timestamp known) {
   if (!wanted_.is_wanted()) timeline_.read_current(known);
 }
 
+/// P13: the commit checks from the oldest timestamp at which it has read what it depends on or writes.
 void Coordinator::rest_on_statements() { timeline_.rest_on(writes_.oldest_read(dependencies_.rest_on_statements())); }
 
 /// Returns the conflict with which the attempt ends.
@@ -125,7 +126,7 @@ void Coordinator::retry_unproven() {
   timeline_.raise_latest_read(unproven_->floor);  // RC6
   if (unproven_->why == Why::early) return retries_.note_restart(), start_over();
   dependencies_.validate_guarded_reads();
-  if (options_.isolation == env::Isolation::read_committed) rest_on_statements();
+  if (is_read_committed()) rest_on_statements();
   refresh();
 }
 
@@ -169,7 +170,7 @@ void Coordinator::commit(std::vector<env::Write> writes) {
   DDB_ASSERT(writes_.spilled() == nullptr || !writes.empty());
   reader_.discard_prefetched();
   writes_.judge_room(writes);
-  if (options_.isolation == env::Isolation::read_committed) {
+  if (is_read_committed()) {
     reader_.next_statement(false);
     dependencies_.statements().add_locks(writes);
   }
@@ -177,13 +178,15 @@ void Coordinator::commit(std::vector<env::Write> writes) {
   if (DDB_KEEPS("P1") && writes.empty()) return finish(timeline_.latest_read());
   dependencies_.plan_commit(writes, writes_.spilled() != nullptr, timeline_.read_ts());
   writes_.assign(std::move(writes), dependencies_.has_read_much(), reader_.contended());
-  if (options_.isolation == env::Isolation::read_committed) rest_on_statements();
+  if (is_read_committed()) rest_on_statements();
   start_over(timeline_.id() || !DDB_KEEPS("P2.c0") ? std::max(timeline_.latest_read(), Timestamp{1}) : Timestamp{});
   wanted_.allow_spare(is_blind());
 }
 
 /// P14: nothing about it depends on a timestamp yet, and one request commits it.
-bool Coordinator::is_blind() { return !timeline_.id() && !timeline_.has_read() && dependencies_.commit_spans().empty() && fits_one_request() && in_one_range({}); }
+bool Coordinator::is_blind() {
+  return !timeline_.id() && !timeline_.has_read() && dependencies_.commit_spans().empty() && fits_one_request() && in_one_range({});
+}
 
 /// A new attempt, at a new C0 (P2). The first one may take a C0 that the gateway has already, above the timestamp that this
 /// transaction has asked for itself and reads at: so it is above all that had ended before this one began. What others
@@ -260,7 +263,8 @@ bool Coordinator::in_one_range(const std::vector<env::KeySpan>& spans) const {
 
 /// P2: above a set number of keys there is no STAGING, nor where validation takes its time.
 std::shared_ptr<Attempt> Coordinator::make_attempt(Timestamp read_ts) {
-  AttemptPlan plan{attempt_id(), read_ts, writes_.in_memory(), dependencies_.commit_spans(), dependencies_.steps(), writes_.makes_room(), cache(), writes_.spilled(), dependencies_.proofs()};
+  AttemptPlan plan{attempt_id(), read_ts, writes_.in_memory(), dependencies_.commit_spans(), dependencies_.steps(),
+                   writes_.makes_room(), cache(), writes_.spilled(), dependencies_.proofs()};
   plan.sends_riders = options_.sends_riders;
   writes_.add_steps(plan.steps);
   Attempt::Events events{.committed = [this](Timestamp ts) { finish(ts); },
@@ -308,7 +312,7 @@ void Coordinator::commit_refused(Error error) {
   if (error.code == Code::unknown_outcome) return finish(std::unexpected(std::move(error)));  // P9: the record is gone
   if (!DDB_KEEPS("P11")) return finish(std::unexpected(std::move(error)));
   // P13: a validation from the oldest timestamp also finds changes that the transaction has seen.
-  const bool may_pass = error.code == Code::conflict && options_.proves_locks && options_.isolation == env::Isolation::read_committed && timeline_.has_read();
+  const bool may_pass = error.code == Code::conflict && options_.proves_locks && is_read_committed() && timeline_.has_read();
   if (attempt_) return attempt_->has_prepared() || may_pass || is_unproven(error) ? settle(std::move(error)) : finish(std::unexpected(std::move(error)));
   if (one_range_commit_.in_doubt()) return settle(std::move(error));
   // Nothing of this attempt has been carried out, or ever will be.
@@ -390,7 +394,7 @@ void Coordinator::refresh() {
 void Coordinator::refresh_at(Timestamp fresh) {
   const auto passed = [this, fresh] {
     if (phase_ != Phase::refreshing) return;
-    if (options_.isolation == env::Isolation::read_committed) dependencies_.statements().join(fresh);
+    if (is_read_committed()) dependencies_.statements().join(fresh);
     timeline_.move_to(fresh);
     retries_.note_restart();
     start_over();
@@ -398,7 +402,7 @@ void Coordinator::refresh_at(Timestamp fresh) {
   const auto failed = [this](Error) {
     if (phase_ == Phase::refreshing) finish(std::unexpected(std::move(refusal_)));
   };
-  if (options_.isolation == env::Isolation::read_committed) {
+  if (is_read_committed()) {
     if (retries_.is_first_refresh()) dependencies_.statements().add(*writes_.in_memory());
     dependencies_.add_write_steps(writes_);
     const auto then_spilled = [this, fresh, passed, failed] { revalidator_.validate_spilled(writes_, 0, fresh, passed, failed); };

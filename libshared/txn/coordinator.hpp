@@ -1,9 +1,8 @@
 // The coordinator of one transaction: which requests to send, and what their answers mean.
 //
-// The rules are in README.md. Kept here: P1, P8 (one range), P11, P12 to P14, P16, P20, K2; attempt.hpp and its two kinds have P2 to P7 and K1,
-// recovery.hpp V1 to V3, calls.hpp of V5 the sender's half, and
-// lock_holder.hpp and row_wait.hpp K7 to K11. Deterministic: no clock, no randomness, no I/O; the client and the simulator run it
-// unchanged.
+// The rules are in README.md, which also lists the parts of the coordinator. It passes reads on to reader.hpp, and runs the commit itself: P1, P8,
+// P11, P14, K2, K22 and K23. attempt.hpp and its two kinds have P2 to P7 and K1, recovery.hpp V1 to V3, and calls.hpp of V5 the sender's half.
+// Deterministic: no clock, no randomness, no I/O; the client and the simulator run it unchanged.
 //
 //                       .------ aborted, and nothing was read -------.
 //                       v                                            |
@@ -195,6 +194,7 @@ class Coordinator {
   Error unsettled(const Error& trouble) const;
   proto::Attempt attempt_id() const { return {timeline_.id(), c0_}; }
   proto::Errand errand() const { return retries_.restarts() > 0 ? proto::Errand::goes_on : reader_.errand(); }
+  bool is_read_committed() const { return options_.isolation == env::Isolation::read_committed; }
   bool is_blind();
   bool in_one_range(const std::vector<env::KeySpan>& spans) const;
   ReadCache* cache() const { return usable_cache(options_); }
@@ -209,6 +209,7 @@ class Coordinator {
   Calls calls_;
   Recovery recovery_{calls_, ranges_};
 
+  // A part refers only to those before it.
   Timeline timeline_{options_};
   WantedTimestamp wanted_;
   LockHolder locks_{calls_, ranges_, options_, timeline_};
@@ -216,6 +217,7 @@ class Coordinator {
   Revalidator revalidator_{calls_, recovery_, ranges_, options_, timeline_, dependencies_};
   Reader reader_{calls_, recovery_, ranges_, options_, timeline_, wanted_, locks_, dependencies_, revalidator_};
 
+  // The commit.
   WriteSet writes_{options_};
   RowWait row_wait_{calls_, recovery_, timeline_, locks_};
   Timestamp c0_;                             // of the attempt under way

@@ -1,7 +1,7 @@
 // The lock holder is a transaction's side of its row locks (K7, K10, K11).
 //
 // It remembers which rows are locked, confirms that to their leaders, finds out whether a wait is a deadlock, and gives the locks back.
-// It asks for none itself: a read takes its lock on its way, and a commit may wait for one (row_wait.hpp).
+// It asks for none itself: a read takes its lock on its way (reader.hpp), and a commit may wait for one (row_wait.hpp).
 #pragma once
 
 #include <cstddef>

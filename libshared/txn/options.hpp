@@ -1,4 +1,4 @@
-// The settings of one transaction, which its coordinator and the parts of it share.
+// These are the settings of one transaction. Its coordinator shares them with its parts.
 #pragma once
 
 #include <cstddef>

@@ -283,8 +283,8 @@ void Reader::read_answered(ReadId id, RangeReply&& reply) {
     locks_.end_wait();
     locks_.note_locked(std::span{asked.keys}.first(asked.keys.size() - done->busy.size()));
   }
-  if (DDB_KEEPS("R6") &&
-      (moving_ || asked.read_ts != timeline_.read_ts())) {  // from before read_ts moved, or amid that: it is read again
+  // From before read_ts moved, or amid that: it is read again.
+  if (DDB_KEEPS("R6") && (moving_ || asked.read_ts != timeline_.read_ts())) {
     read->second.call = 0;
     if (!moving_) send_read(id);
     return;
@@ -342,8 +342,8 @@ void Reader::move_reads(ReadId id, proto::ReadReply reply) {
   moving_ = true;
   const Timestamp at = reply.read_ts;
   const proto::ReadRequest& asked = reads_.at(id).request;
-  const bool validated = reply.validated && std::pair{asked.earlier, asked.earlier_cells} ==
-                                                dependencies_.few_keys_read();  // K16: another read may have come between
+  // K16: another read may have come between.
+  const bool validated = reply.validated && std::pair{asked.earlier, asked.earlier_cells} == dependencies_.few_keys_read();
   const auto passed = [this, id, at, statement = statement_, reply = std::move(reply)] {
     if (statement != statement_) return;
     moving_ = false;
