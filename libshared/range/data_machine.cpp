@@ -12,9 +12,12 @@
 #include "env/span.hpp"
 #include "mvcc/key.hpp"
 #include "proto/request_kinds.hpp"
-#include "proto/within.hpp"
 #include "range/evaluate_batch.hpp"
 #include "range/evaluate_current.hpp"
+#include "range/outgoing.hpp"
+#include "range/refusals.hpp"
+#include "range/request_footprint.hpp"
+#include "range/unapplied_ids.hpp"
 #include "replica/check_request.hpp"
 
 namespace ddb::range {
@@ -34,67 +37,9 @@ Error overloaded() {
 }
 
 
-Error stopped(RangeId range) {
-  return {Code::bad_data, "range " + std::to_string(range.value) + " has stopped: its replicas differ, and no majority agrees",
-          "see what ddb-split list says of it", {}};
-}
-
 Error unheard() {
   return {Code::refused, "a timestamp of the request is above any that the oracle has given",
           "take timestamps from this cluster's oracle", {}};
-}
-
-/// What a request reads, of others' writes, and when; nullopt: it writes.
-struct Reading {
-  const std::vector<Bytes>* keys;
-  std::vector<env::KeySpan> spans;
-  Timestamp ts;
-};
-
-const std::vector<Bytes> no_keys;
-
-/// `moved`: it validates the earlier reads, too (K16).
-std::optional<Reading> reading_of(const proto::RangeRequestBody& body, bool moved) {
-  if (const auto* read = std::get_if<proto::ReadRequest>(&body)) {
-    Reading reading{&read->keys, read->scan ? std::vector{*read->scan} : read->spans, read->read_ts};
-    if (moved) std::ranges::transform(read->earlier, std::back_inserter(reading.spans), env::point_span);
-    return reading;
-  }
-  if (const auto* query = std::get_if<proto::QueryLocksRequest>(&body)) return Reading{&query->keys, {}, query->attempt.c0};
-  if (const auto* validate = std::get_if<proto::ValidateRequest>(&body)) {
-    return Reading{&no_keys, validate->read_spans, validate->at};
-  }
-  return std::nullopt;
-}
-
-std::vector<Bytes> keys_of(const std::vector<env::Write>& writes) {
-  std::vector<Bytes> keys;
-  keys.reserve(writes.size());
-  for (const env::Write& write : writes) keys.push_back(write.key);
-  return keys;
-}
-
-std::vector<Bytes> record_of(const Bytes& anchor, const proto::Attempt& attempt) { return {transaction_key(anchor, attempt.id)}; }
-
-Latches::Want want_of(const proto::RangeRequestBody& body) {
-  using Want = Latches::Want;
-  return std::visit(
-      Overloaded{[](const proto::CommitRequest& r) {
-                   return Want{keys_of(r.writes), record_of(r.writes.front().key, r.attempt), r.read_spans};
-                 },
-                 [](const proto::PrepareRequest& r) {
-                   const bool is_anchor = r.record != proto::RecordKind::none;
-                   return Want{keys_of(r.writes), is_anchor ? record_of(r.anchor, r.attempt) : std::vector<Bytes>{}, r.read_spans};
-                 },
-                 [](const proto::SettleRequest& r) { return Want{{}, record_of(r.anchor, r.attempt), {}}; },
-                 [](const proto::RecoverRequest& r) { return Want{{}, record_of(r.anchor, r.attempt), {}}; },
-                 [](const proto::DecideRequest& r) { return Want{r.keys, record_of(r.anchor, r.attempt), {}}; },
-                 [](const proto::ResolveRequest& r) { return Want{r.keys, {}, {}}; },
-                 [](const proto::SplitRequest&) { return Want{{}, {}, {}, DDB_KEEPS("L3")}; },
-                 [](const proto::ChangeReplicasRequest&) { return Want{{}, {}, {}, true}; },
-                 [](const proto::MergeRequest&) { return Want{{}, {}, {}, DDB_KEEPS("L3")}; },
-                 [](const auto&) { return Want{}; }},
-      body);
 }
 
 proto::RangeDescriptor raised(proto::RangeDescriptor range, const RaiseCommand& command) {
@@ -165,7 +110,7 @@ DataMachine::DataMachine(replica::MachineHost& host, const DataOptions& options)
     : host_{host},
       options_{options},
       tally_{host},
-      latches_{options.latched_many},
+      tasks_{options.latched_many},
       row_locks_{options.row_locks},
       sweeper_{options.sweep},
       recent_{options.recent_writes_max},
@@ -215,13 +160,13 @@ void DataMachine::apply(LogIndex index, Term term, BytesView bytes, std::optiona
   const auto task = tasks_.find(*cookie);
   if (task == tasks_.end()) return;
   // D2: the range has split since; nothing was done.
-  if (!done) return finish(task->first, redirect_for(task->second.request));
+  if (!done) return finish(task->first, redirect_for(host_, task->second.request));
   if (const auto* prepare = std::get_if<PrepareCommand>(&command->body); prepare != nullptr && prepare->record == proto::RecordKind::pending)
     renewed_[transaction_key(prepare->anchor, prepare->attempt.id)] = host_.now();
   proto::RangeReply told = reply_to(task->second.request.body, command->body, host_.descriptor());
   if (auto* prepared = std::get_if<proto::PrepareReply>(&told); prepared != nullptr && takes_riders()) {
     prepared->takes_riders = true;
-    prepared->is_contended = row_locks_.waiters() > 0 || latches_.is_awaited(task->first) || host_.now() < contended_until_;
+    prepared->is_contended = row_locks_.waiters() > 0 || tasks_.latches().is_awaited(task->first) || host_.now() < contended_until_;
   }
   answer(task->first, task->second, std::move(told));
 }
@@ -234,6 +179,12 @@ void DataMachine::note_applied(const CommandBody& command, bool is_own) {
   if (is_urgent(command)) host_.hurry_followers();
   if (floor_known_) remember_writes(command);
 }
+
+proto::RangeChange DataMachine::change_since(Timestamp since) const {
+  return unsound(host_, record()) ? proto::RangeChange::unknown : changes_.change_since(since, record());
+}
+
+replica::UnappliedIds DataMachine::coming(BytesView command) const { return unapplied_ids(command); }
 
 bool DataMachine::is_split_or_merge(BytesView bytes) const {
   const auto command = codec::decode<DataCommand>(bytes);
@@ -313,7 +264,7 @@ void DataMachine::age_caches() {
   row_locks_.age_floors();
   verdicts_.clear();
   committed_.clear();
-  ready_.shrink_to_fit();
+  tasks_.shrink();
 }
 
 void DataMachine::became_leader() {
@@ -323,11 +274,9 @@ void DataMachine::became_leader() {
 }
 
 void DataMachine::lost_leadership() {
-  for (const auto& [id, task] : std::exchange(tasks_, {})) {
-    reply(task.from, barred(task.proposed).value_or(redirect(task.proposed)));
+  for (const auto& [id, task] : tasks_.take_all()) {
+    send_reply(host_, task.from, barred(host_, record(), task.proposed).value_or(redirect(host_, task.proposed)));
   }
-  task_bytes_ = 0;
-  latches_.clear();
   lock_waits_.clear();
   cold_tasks_.clear();
   verdicts_.clear();
@@ -337,7 +286,6 @@ void DataMachine::lost_leadership() {
   sweeper_.reset();
   renewed_.clear();
   riders_ = {};
-  ready_.clear();
   floor_.clear();
   record_floor_.clear();
   recent_ = mvcc::RecentWrites{options_.recent_writes_max};
@@ -359,42 +307,41 @@ void DataMachine::request(replica::RequestToken from, BytesView body, env::DiskW
   auto request = codec::decode<proto::RangeRequest>(body);
   if (request && asks_the_past(request->body)) {
     const auto told = read_closed(*request, disk);
-    if (!told) return cold_reads_.size() < options_.requests_max ? await_disk({from, Bytes{body}, std::move(disk)}) : reply(from, overloaded());
+    if (!told) return cold_reads_.size() < options_.requests_max ? await_disk({from, Bytes{body}, std::move(disk)}) : send_reply(host_, from, overloaded());
     const auto* behind = std::get_if<proto::Behind>(&*told);
-    if (!host_.leads() || behind == nullptr) return reply(from, *told);
+    if (!host_.leads() || behind == nullptr) return send_reply(host_, from, *told);
     auto& read = std::get<proto::ReadRequest>(request->body);
     if (read.newest) read.read_ts = std::max(read.read_ts, behind->closed);
   }
   if (!host_.leads()) {
     const auto* validate = request ? std::get_if<proto::ValidateRequest>(&request->body) : nullptr;
-    return reply(from, validate != nullptr && validate->anywhere ? validate_ahead(*request) : redirect());
+    return send_reply(host_, from, validate != nullptr && validate->anywhere ? validate_ahead(*request) : redirect(host_));
   }
-  if (!request) return reply(from, request.error());
-  if (is_barred(request->body)) return reply(from, *barred());
-  if (auto ok = replica::check_request(request->body, options_.commit_bytes_max); !ok) return reply(from, ok.error());
+  if (!request) return send_reply(host_, from, request.error());
+  if (is_barred(host_, record(), request->body)) return send_reply(host_, from, *barred(host_, record()));
+  if (auto ok = replica::check_request(request->body, options_.commit_bytes_max); !ok) return send_reply(host_, from, ok.error());
   if (const uint32_t wanted = replica::level_wanted(request->body); wanted > 0) {
-    const auto held_back = hold_back(wanted, Code::too_long, "keys above " + std::to_string(env::bound_bytes_max) + " bytes are not taken");
-    if (held_back) return reply(from, *held_back);
+    const auto held_back = hold_back(host_, wanted, Code::too_long, "keys above " + std::to_string(env::bound_bytes_max) + " bytes are not taken");
+    if (held_back) return send_reply(host_, from, *held_back);
   }
-  if (!is_routed(*request)) return reply(from, redirect_for(*request));
+  if (!is_routed(host_, *request)) return send_reply(host_, from, redirect_for(host_, *request));
   if (const auto* done = std::get_if<proto::ForgetRequest>(&request->body)) {
     riders_.forget(*done);
-    return reply(from, proto::Done{});
+    return send_reply(host_, from, proto::Done{});
   }
   if (const auto told = about_rows(request->body)) {
-    reply(from, *told);
+    send_reply(host_, from, *told);
     return run();
   }
   // Those who wait for a row must not keep out its holder's commit.
-  if (tasks_.size() >= options_.requests_max + row_locks_.waiters() || task_bytes_ + body.size() > options_.request_bytes_max) {
-    return reply(from, overloaded());
+  if (tasks_.size() >= options_.requests_max + row_locks_.waiters() || tasks_.bytes() + body.size() > options_.request_bytes_max) {
+    return send_reply(host_, from, overloaded());
   }
   note_committed(request->body);
   if (auto* read = std::get_if<proto::ReadRequest>(&request->body); read != nullptr && read->wants_current && read->newest && !clock_->is_on())
     read->read_ts = std::max({read->read_ts, last_commit_, heard_});  // P20
-  const TaskId id = ++last_id_;
-  task_bytes_ += body.size();
-  Task& task = tasks_.try_emplace(tasks_.end(), id, from, std::move(*request), body.size())->second;
+  const TaskId id = tasks_.next_id();
+  Task& task = tasks_.add(id, from, std::move(*request), body.size());
   prepare_change(task.request.body);
   admit(id, task);
   run();
@@ -404,8 +351,8 @@ void DataMachine::request(replica::RequestToken from, BytesView body, env::DiskW
 void DataMachine::admit(TaskId id, Task& task) {
   heard_lately_ = true;
   if (is_known(task) || hears_from_store(task)) return latch(id, task);
-  timestamps_.joined.push_back(id);
-  if (timestamps_.cookie == 0) ask_timestamp();
+  timestamps_.join(id);
+  if (timestamps_.cookie() == 0) ask_timestamp();
 }
 
 bool DataMachine::is_known(const Task& task) const {
@@ -420,9 +367,8 @@ Timestamp DataMachine::highest_possible(Timestamp heard) const {
 }
 
 void DataMachine::ask_timestamp() {
-  timestamps_.cookie = ++last_id_;
-  timestamps_.asked = std::exchange(timestamps_.joined, {});
-  want_timestamp(timestamps_.cookie);
+  timestamps_.begin(tasks_.next_id());
+  want_timestamp(timestamps_.cookie());
 }
 
 void DataMachine::want_timestamp(TaskId cookie) {
@@ -437,12 +383,11 @@ void DataMachine::timestamp(uint64_t cookie, Timestamp ts) {
     begin_term(first_floor(ts));
     begin_ahead(ts);
   }
-  if (cookie == timestamps_.cookie) {
-    timestamps_.cookie = 0;
-    admit_known(std::exchange(timestamps_.asked, {}), true);
+  if (cookie == timestamps_.cookie()) {
+    admit_known(timestamps_.end(), true);
   }
-  admit_known(std::exchange(timestamps_.joined, {}), false);
-  if (!timestamps_.joined.empty() && timestamps_.cookie == 0) ask_timestamp();
+  admit_known(timestamps_.take_joined(), false);
+  if (timestamps_.is_due()) ask_timestamp();
   if (const auto task = tasks_.find(cookie); task != tasks_.end()) {
     const bool merges = std::holds_alternative<proto::MergeRequest>(task->second.request.body);
     task->second.fresh = merges && DDB_KEEPS("RC2.merge") ? std::max(ts, clock_->ceiling()) : ts;
@@ -450,7 +395,7 @@ void DataMachine::timestamp(uint64_t cookie, Timestamp ts) {
     if (std::holds_alternative<proto::ReadRequest>(task->second.request.body)) {
       move_read(cookie, task->second, ts);
     } else {
-      ready_.push_back(cookie);
+      tasks_.make_ready(cookie);
     }
   }
   run();
@@ -478,7 +423,7 @@ void DataMachine::admit_known(const std::vector<TaskId>& waiting, bool asked) {
     } else if (asked) {
       finish(id, unheard());
     } else {
-      timestamps_.joined.push_back(id);
+      timestamps_.join(id);
     }
   }
 }
@@ -489,14 +434,14 @@ void DataMachine::latch(TaskId id, Task& task) {
   bool granted = false;
   if (const auto reading = reading_of(task.request.body, task.moved_from && DDB_KEEPS("K16.latch"))) {
     const bool passes_key = !riders_.was_used() && committed_row(task);  // K17; with P18, a write may be passing that lock
-    granted = !DDB_KEEPS("R1") || latches_.wait(id, passes_key ? no_keys : *reading->keys, reading->spans);
+    granted = !DDB_KEEPS("R1") || tasks_.latches().wait(id, passes_key ? no_keys : *reading->keys, reading->spans);
     if (!granted || passes_key) raise_floor(task);
     if (passes_key) host_.hurry();  // B5: its commit will need the key
   } else {
     task.latched = true;
-    granted = latches_.acquire(id, want_of(task.request.body));
+    granted = tasks_.latches().acquire(id, want_of(task.request.body));
   }
-  granted ? ready_.push_back(id) : host_.hurry();
+  granted ? tasks_.make_ready(id) : host_.hurry();
 }
 
 /// So that nobody who gets a latch while the read waits commits at or below it.
@@ -512,7 +457,7 @@ void DataMachine::raise_floor(const Task& task) {
 }
 
 void DataMachine::applied() {
-  if (barred() && !tasks_.empty()) begin_anew();
+  if (barred(host_, record()) && !tasks_.empty()) begin_anew();
   if (riders_.was_used()) answer_riders(riders_.take_outdated(host_.descriptor().epoch.split), false);
   std::vector<TaskId> waiters;
   for (const Bytes& key : std::exchange(unlocked_, {})) lock_waits_.opened(key, waiters);
@@ -521,18 +466,13 @@ void DataMachine::applied() {
   discard_aborted();
   hurry_collection();
   if (std::exchange(split_lately_, false)) {
-    for (const TaskId id : shrink_rows()) finish(id, redirect_for(tasks_.at(id).request));
+    for (const TaskId id : shrink_rows()) finish(id, redirect_for(host_, tasks_.at(id).request));
   }
   run();
 }
 
 void DataMachine::run() {
-  while (!ready_.empty()) {
-    std::vector<TaskId> due = std::exchange(ready_, {});
-    for (const TaskId id : due) proceed(id);
-    due.clear();
-    if (ready_.empty()) ready_.swap(due);  // for its memory
-  }
+  tasks_.run([this](TaskId id) { proceed(id); });
 }
 
 /// Goes on with a request that has its latches.
@@ -543,7 +483,7 @@ void DataMachine::proceed(TaskId id) {
   Task& task = found->second;
   if (!task.confirmed && !host_.lease_valid()) return await_lease(id);
   if (task.answer) return finish(id, *task.answer);
-  if (!is_routed(task.request)) return finish(id, redirect_for(task.request));  // the range has split meanwhile
+  if (!is_routed(host_, task.request)) return finish(id, redirect_for(host_, task.request));  // the range has split meanwhile
   if (awaits_answers(id, task)) return;
   evaluate(id, task);
 }
@@ -551,37 +491,34 @@ void DataMachine::proceed(TaskId id) {
 /// A read holds nothing meanwhile: nobody may commit below it on the strength of a lease that comes back.
 void DataMachine::await_lease(TaskId id) {
   raise_floor(tasks_.at(id));
-  leases_.joined.push_back(id);
-  if (leases_.cookie == 0) ask_lease();
+  leases_.join(id);
+  if (leases_.cookie() == 0) ask_lease();
 }
 
 void DataMachine::ask_lease() {
-  leases_.cookie = ++last_id_;
-  leases_.asked = std::exchange(leases_.joined, {});
-  host_.confirm(leases_.cookie);
+  leases_.begin(tasks_.next_id());
+  host_.confirm(leases_.cookie());
 }
 
 void DataMachine::confirmed(uint64_t cookie) {
   if (cookie == upkeep_) return upkeep_confirmed();
-  if (cookie != leases_.cookie) return;
-  leases_.cookie = 0;
-  for (const TaskId id : std::exchange(leases_.asked, {})) {
+  if (cookie != leases_.cookie()) return;
+  for (const TaskId id : leases_.end()) {
     tasks_.at(id).confirmed = true;
-    ready_.push_back(id);
+    tasks_.make_ready(id);
   }
-  if (!leases_.joined.empty()) ask_lease();
+  if (leases_.is_due()) ask_lease();
   run();
 }
 
 /// Mostly the beginning of lost_leadership(), which answers everybody else.
 void DataMachine::dropped(uint64_t cookie) {
   answer_riders(riders_.take(cookie), false);
-  if (cookie == leases_.cookie) {
-    leases_.cookie = 0;
-    for (const TaskId id : std::exchange(leases_.asked, {})) finish(id, redirect(tasks_.at(id).proposed));
-    if (!leases_.joined.empty()) ask_lease();
+  if (cookie == leases_.cookie()) {
+    for (const TaskId id : leases_.end()) finish(id, redirect(host_, tasks_.at(id).proposed));
+    if (leases_.is_due()) ask_lease();
   }
-  if (const auto task = tasks_.find(cookie); task != tasks_.end()) finish(cookie, redirect(true));
+  if (const auto task = tasks_.find(cookie); task != tasks_.end()) finish(cookie, redirect(host_, true));
 }
 
 void DataMachine::evaluate(TaskId id, Task& task) {
@@ -602,7 +539,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
   tally_.end(task.request.body, verdict);
   if (auto* reply = std::get_if<proto::RangeReply>(&verdict)) {
     if (auto* read = std::get_if<proto::ReadReply>(reply)) {
-      if (!floor_known_ && is_news(read->read_ts)) return timestamps_.joined.push_back(id);
+      if (!floor_known_ && is_news(read->read_ts)) return timestamps_.join(id);
       offer_lease(std::get<proto::ReadRequest>(task.request.body), *read);
       read->busy = task.busy;
       if (task.lock_floor > std::get<proto::ReadRequest>(task.request.body).read_ts) read->lock_floor = task.lock_floor;
@@ -661,7 +598,7 @@ Verdict DataMachine::verdict_of_read(const CommitContext& context, const proto::
   Verdict verdict =
       read.spans.empty()
           ? evaluate_read(host_.state(), read, record(), limits, context.fresh, floor_, {passed, &recent_, columns_, &riders_})
-          : evaluate_batch({host_.state(), record(), host_.descriptor().span, limits, passed, recent_.tombstones(), &floor_, &latches_, &riders_}, read);
+          : evaluate_batch({host_.state(), record(), host_.descriptor().span, limits, passed, recent_.tombstones(), &floor_, &tasks_.latches(), &riders_}, read);
   auto* rows = read.wants_current && !clock_->is_on() ? std::get_if<proto::ReadReply>(std::get_if<proto::RangeReply>(&verdict)) : nullptr;
   if (rows != nullptr)
     verdict = confirm_current(context, read, std::move(*rows), floor_known_ ? std::max(last_commit_, term_floor_) : Timestamp{UINT64_MAX});
@@ -684,7 +621,7 @@ void DataMachine::propose(TaskId id, Task& task, CommandBody command) {
   if (is_client_write(command) && (riders_.any_waiting() || (riders_.any_to_forget() && takes_riders())))
     return proposed(id, task, propose_with_riders(id, std::move(command)));
   const bool defers = may_defer(id, command);
-  const auto index = host_.propose(encode_command(std::move(command)), id);
+  const auto index = host_.propose(encode_command(host_, std::move(command)), id);
   if (index && defers) host_.defer();
   proposed(id, task, index);
 }
@@ -693,7 +630,7 @@ void DataMachine::propose(TaskId id, Task& task, CommandBody command) {
 bool DataMachine::may_defer(TaskId id, const CommandBody& command) const {
   constexpr size_t keys_max = 32;
   const auto* resolve = std::get_if<ResolveCommand>(&command);
-  if (resolve == nullptr || !resolve->commit_ts || resolve->keys.size() > keys_max || latches_.is_awaited(id)) return false;
+  if (resolve == nullptr || !resolve->commit_ts || resolve->keys.size() > keys_max || tasks_.latches().is_awaited(id)) return false;
   const auto is_wanted = [&](const Bytes& key) {
     return lock_waits_.is_awaited(key) || row_locks_.way(key, resolve->attempt.id, env::LockMode::update);
   };
@@ -704,7 +641,7 @@ void DataMachine::proposed(TaskId id, Task& task, const Result<LogIndex>& index)
   if (index) {
     task.proposed = true;
   } else if (index.error().code == Code::not_leader) {
-    finish(id, redirect());
+    finish(id, redirect(host_));
   } else {
     finish(id, index.error());
   }
@@ -720,7 +657,7 @@ void DataMachine::hand_over(TaskId id, Task& task, const proto::LeadRequest& req
 
 /// K1: bounded, and without latches. The older one finds out soon, so of two that wait for each other one yields.
 void DataMachine::await_lock(TaskId id, Task& task, const proto::Locked& locked) {
-  unlatch(id, task);
+  tasks_.unlatch(id, task);
   task.confirmed = false;
   if (!task.waits_until) {
     task.waits_until = host_.now() + lock_patience(options_, task.request.body, locked.attempt);
@@ -735,9 +672,8 @@ void DataMachine::await_lock(TaskId id, Task& task, const proto::Locked& locked)
 void DataMachine::hasten(const proto::Locked& locked) {
   const auto* verdict = verdicts_.find(locked.attempt);
   if (verdict == nullptr || tasks_.size() >= options_.requests_max || !DDB_KEEPS("K4")) return;
-  const TaskId id = ++last_id_;
-  Task& task = tasks_[id];
-  task.request = {host_.descriptor().epoch, proto::ResolveRequest{verdict->attempt, verdict->commit_ts, locked.keys}};
+  const TaskId id = tasks_.next_id();
+  Task& task = tasks_.add(id, {}, {host_.descriptor().epoch, proto::ResolveRequest{verdict->attempt, verdict->commit_ts, locked.keys}}, 0);
   latch(id, task);
 }
 
@@ -748,14 +684,6 @@ void DataMachine::relatch(const std::vector<TaskId>& waiters, bool waited) {
     task.waited = waited;
     latch(id, task);
   }
-}
-
-/// What it writes may be read again: a timestamp that it has taken is too old (R3).
-void DataMachine::unlatch(TaskId id, Task& task) {
-  if (!std::exchange(task.latched, false)) return;
-  latches_.release(id, ready_);
-  task.fresh = {};
-  task.progress = nullptr;
 }
 
 /// V4. By this leader's clock: none is in the record (A4).
@@ -797,14 +725,14 @@ void DataMachine::hold_rider(TaskId id, Task& task, CommandBody command) {
   }
   const Timestamp commit_ts = riders_.add({id, std::move(command), host_.descriptor().epoch.split}, host_.now() + options_.rider_patience);
   last_commit_ = std::max(last_commit_, commit_ts);
-  unlatch(id, task);
+  tasks_.unlatch(id, task);
   relatch(waiters, false);
 }
 
 Result<LogIndex> DataMachine::propose_with_riders(TaskId cookie, CommandBody command) {
   std::vector<CommandBody> carried = riders_.waiting();
   if (riders_.any_to_forget() && is_client_write(command)) carried.emplace_back(riders_.forgetting(host_.descriptor().span));
-  auto index = host_.propose(encode_command(std::move(command), std::move(carried)), cookie);
+  auto index = host_.propose(encode_command(host_, std::move(command), std::move(carried)), cookie);
   if (index) riders_.board(cookie, host_.now());
   return index;
 }
@@ -812,7 +740,7 @@ Result<LogIndex> DataMachine::propose_with_riders(TaskId cookie, CommandBody com
 /// Gives them an entry of their own. False: there is none, and a later tick tries again if it is needed.
 bool DataMachine::flush_riders() {
   ForgetCommand command = riders_.forgetting(host_.descriptor().span);
-  const TaskId cookie = ++last_id_;
+  const TaskId cookie = tasks_.next_id();
   if (!command.records.empty() || riders_.any_waiting()) return propose_with_riders(cookie, std::move(command)).has_value();
   riders_.board(cookie, host_.now());
   return false;
@@ -822,7 +750,7 @@ void DataMachine::answer_riders(const std::vector<Riders::Rider>& riders, bool a
   for (const Riders::Rider& rider : riders) {
     Task& task = tasks_.at(rider.task);
     if (are_applied) answer(rider.task, task, reply_to(task.request.body, rider.command, host_.descriptor()));
-    else finish(rider.task, redirect_for(task.request));
+    else finish(rider.task, redirect_for(host_, task.request));
   }
 }
 
@@ -837,98 +765,12 @@ void DataMachine::answer(TaskId id, Task& task, proto::RangeReply&& reply) {
 
 void DataMachine::finish(TaskId id, const proto::RangeReply& what) {
   const auto task = tasks_.find(id);
-  clock_->is_on() ? reply_when_past(task->second, what) : reply(task->second.from, what);
-  unlatch(id, task->second);
-  task_bytes_ -= task->second.bytes;
-  const auto over = tasks_.extract(task);
+  clock_->is_on() ? reply_when_past(task->second, what) : send_reply(host_, task->second.from, what);
+  const auto over = tasks_.remove(task);
   unlock_written(over.mapped().request.body, what);
 }
 
-bool DataMachine::is_routed(const proto::RangeRequest& request) const {
-  const proto::RangeDescriptor& descriptor = host_.descriptor();
-  return request.epoch.split == descriptor.epoch.split && proto::is_within(request.body, descriptor.span);
-}
-
-proto::Redirect DataMachine::redirect(bool in_doubt) const {
-  const proto::RangeDescriptor& self = host_.descriptor();
-  if (!self.id) return {{}, {}, in_doubt};  // uninitialised
-  return {{self}, host_.leader(), in_doubt};
-}
-
-/// Who was routed by an old map learns of the half that the range gave up, and of who has his key now.
-proto::Redirect DataMachine::redirect_for(const proto::RangeRequest& request) const {
-  proto::Redirect told = redirect();
-  const auto tell = [&](BytesView key) {
-    const auto* holder = host_.holder_of(key);
-    const bool known = holder == nullptr || std::any_of(told.descriptors.begin(), told.descriptors.end(),
-                                                        [&](const auto& other) { return other.id == holder->id; });
-    if (!known) told.descriptors.push_back(*holder);
-  };
-  if (const Bytes& end = host_.descriptor().span.end; !end.empty()) tell(end);
-  tell(replica::first_key(request.body));
-  return told;
-}
-
-/// UP1: an older release would not know what comes of it. nullopt: nobody runs one, nor may again.
-std::optional<Error> DataMachine::hold_back(uint32_t level, Code code, const std::string& what) const {
-  if (host_.level() >= level) return std::nullopt;
-  return Error{code, what + " while the cluster may go back to an earlier release, or a node of the range runs one",
-               "once all machines have this release, run ddb-oracle upgrade", {}};
-}
-
-void DataMachine::reply(replica::RequestToken to, const proto::RangeReply& what) {
-  if (!to.connection) return;
-  // A reply that grows row by row is copied about twice.
-  constexpr size_t around_all = 64, around_each = 10;
-  size_t bytes = around_all;
-  if (const auto* read = std::get_if<proto::ReadReply>(&what)) {
-    for (const auto& value : read->values) bytes += value ? value->size() + around_each : 1;
-    for (const auto& [key, value] : read->rows) bytes += key.size() + value.size() + around_each;
-  }
-  Bytes out;
-  out.reserve(bytes);
-  codec::Packer packer{out};
-  codec::pack(packer, what);
-  host_.reply(to, std::move(out));
-}
-
-/// At once as long as it gets: what a load writes stays in memory for a while, and would be copied as it grows.
-Bytes DataMachine::encode_command(CommandBody body, std::vector<CommandBody> riders) const {
-  constexpr size_t around_each = 10;
-  size_t bytes = 0;
-  const auto count = [&](const auto& writes) {
-    for (const auto& write : writes) bytes += write.key.size() + (write.row ? write.row->size() : 0) + around_each;
-  };
-  if (const auto* commit = std::get_if<CommitCommand>(&body)) count(commit->writes);
-  if (const auto* prepare = std::get_if<PrepareCommand>(&body)) count(prepare->writes);
-  Bytes out;
-  out.reserve(bytes);
-  codec::Packer packer{out};
-  codec::pack(packer, DataCommand{host_.descriptor().epoch.split, std::move(body), host_.level(), std::move(riders)});
-  return out;
-}
-
 // Comparison
-
-/// H1, M1: what a damaged replica, or one of a range that has stopped or is frozen, says to everybody; nullopt: it serves.
-std::optional<proto::RangeReply> DataMachine::barred(bool in_doubt) const {
-  if (record().frozen && DDB_KEEPS("M1.serve")) return redirect(in_doubt);  // until it is known who has the keys then
-  return unsound(in_doubt);
-}
-
-std::optional<proto::RangeReply> DataMachine::unsound(bool in_doubt) const {
-  const proto::Health& health = record().health;
-  if (!DDB_KEEPS("H1.serve")) return std::nullopt;
-  if (health.stopped) return stopped(host_.descriptor().id);
-  if (std::ranges::find(health.damaged, host_.id()) == health.damaged.end()) return std::nullopt;
-  return proto::Redirect{{host_.descriptor()}, {}, in_doubt};
-}
-
-bool DataMachine::is_barred(const proto::RangeRequestBody& body) const {
-  const auto* merge = std::get_if<proto::MergeRequest>(&body);
-  const bool thaws = merge != nullptr && std::holds_alternative<proto::Unfreeze>(merge->step);
-  return !(thaws && record().frozen) && barred().has_value();
-}
 
 /// Everybody is sent away, and what they waited for forgotten: what was proposed is applied, or will be, before anything is
 /// evaluated here again.
@@ -947,11 +789,11 @@ void DataMachine::watch_freeze() {
 }
 
 void DataMachine::begin_check(Timestamp now) {
-  if (host_.propose(encode_command(CheckCommand{now}), ++last_id_)) met_damage_ = false;
+  if (host_.propose(encode_command(host_, CheckCommand{now}), tasks_.next_id())) met_damage_ = false;
 }
 
 void DataMachine::conclude_check(LogIndex check, std::vector<ReplicaId> damaged, std::vector<ReplicaId> silent, bool stopped) {
-  (void)host_.propose(encode_command(VerdictCommand{check, std::move(damaged), std::move(silent), stopped}), ++last_id_);
+  (void)host_.propose(encode_command(host_, VerdictCommand{check, std::move(damaged), std::move(silent), stopped}), tasks_.next_id());
 }
 
 }  // namespace ddb::range

@@ -26,8 +26,6 @@
 // Losing leadership fails everyone, with a redirect: in doubt for those who had proposed.
 #pragma once
 
-#include <chrono>
-#include <functional>
 #include <map>
 #include <optional>
 #include <vector>
@@ -39,58 +37,27 @@
 #include "range/read_leases.hpp"
 #include "range/change_tracker.hpp"
 #include "range/collector.hpp"
+#include "range/data_options.hpp"
 #include "range/data_state.hpp"
 #include "range/evaluate_commit.hpp"
 #include "range/evaluate_read.hpp"
 #include "range/evaluate_record.hpp"
 #include "range/growth.hpp"
-#include "range/latches.hpp"
 #include "range/lock_succession.hpp"
 #include "range/lock_waits.hpp"
 #include "range/merge.hpp"
+#include "range/question_round.hpp"
 #include "range/riders.hpp"
 #include "range/row_locks.hpp"
 #include "range/split.hpp"
 #include "range/sweeper.hpp"
 #include "range/tally.hpp"
+#include "range/task.hpp"
+#include "range/task_table.hpp"
 #include "range/txn_status_cache.hpp"
-#include "range/upkeep_admission.hpp"
 #include "replica/machine.hpp"
 
 namespace ddb::range {
-
-struct DataOptions {
-  // Requests under way, and their bytes; beyond: try_again.
-  size_t requests_max = 8192;
-  size_t request_bytes_max = 64 << 20;
-  size_t recent_writes_max = 16'384;   // keys that validation remembers; beyond, it walks over rows
-  size_t latched_many = 256;           // keys of a request: see Latches
-  size_t commit_bytes_max = 16 << 20;  // keys and values of one commit; beyond: too_long
-  // K1: how long a request waits for another transaction's lock before it is sent to find out about it: behind a younger
-  // transaction, and behind an older one. All its locks together, and less than any client waits for one answer: a
-  // request that is repeated meanwhile would wait anew, and never hear of the lock.
-  Duration lock_patience_older = std::chrono::milliseconds{20};
-  Duration lock_patience_younger = std::chrono::milliseconds{250};
-  // V4: a PENDING record that its coordinator neither decides nor renews for this long is aborted by who meets its locks.
-  // M3: a range that is frozen for so long has been left alone. Readers wait for both, so it is well below their timeout.
-  Duration pending_patience = std::chrono::seconds{5};
-  Duration rider_patience{};  // P18: how long a rider waits for an entry; zero: the range takes none
-  ReadLimits read;
-  RowLockOptions row_locks;
-  SweepOptions sweep;
-  CollectOptions collect;
-  TentativeOptions tentative;
-  std::shared_ptr<UpkeepAdmission> upkeep;  // null: no limit
-  std::shared_ptr<mvcc::ColumnCache> columns = std::make_shared<mvcc::ColumnCache>(mvcc::ColumnCache::Options{});  // of the store
-  // Hears, before it is in the log, that a program has to know this level to read the store (UP1). May be empty.
-  std::function<void(uint32_t level)> needs;
-  // R1 refuses timestamps above any that the oracle is known to have given. At zero a request with a newer one
-  // than this replica has heard of waits while it asks the oracle: one round trip for all such requests.
-  // Above zero, timestamps up to that far ahead of the last one heard pass at once: a client that makes them up
-  // can then hold writers of what it read back, and hide its own commits, for that long and no longer.
-  std::chrono::milliseconds timestamp_slack{0};
-  Duration calm_before_promise = std::chrono::milliseconds{100};  // E4: since the last change
-};
 
 class DataMachine : public replica::Machine {
  public:
@@ -138,9 +105,7 @@ class DataMachine : public replica::Machine {
   size_t cache_bytes() const override;
   void age_caches() override;
   Timestamp threshold() const override { return record().lowest_threshold(host_.descriptor().span); }
-  proto::RangeChange change_since(Timestamp since) const override {
-    return unsound() ? proto::RangeChange::unknown : changes_.change_since(since, record());
-  }
+  proto::RangeChange change_since(Timestamp since) const override;
   bool has_row_locks(bool awaited) const override { return !row_locks_.list({}, 1, host_.now(), awaited).empty(); }
   bool wants_threshold() const override {
     return Collector::has_garbage(record(), host_.descriptor().span, host_.allowance());
@@ -155,43 +120,11 @@ class DataMachine : public replica::Machine {
   void loaded() override;
 
  private:
-  using TaskId = uint64_t;  // also the cookie of what is done for it
-
-  /// A request under way.
-  struct Task {
-    replica::RequestToken from;  // without a connection: the machine's own
-    proto::RangeRequest request;
-    size_t bytes = 0;
-    bool latched = false;    // holds latches, or queues for them
-    bool has_rows = false;   // those that it was to lock (K5), but for these
-    std::vector<Bytes> busy{};
-    std::vector<env::LockMode> modes{};  // in which it has locked its first keys, or waits to
-    LogIndex modes_at{};                 // what was applied when it chose these
-    Timestamp lock_floor{};              // the highest of these locks (K22)
-    bool waited = false;     // for others' locks, as long as it may
-    std::optional<Instant> waits_until;  // for them; since it met the first
-    bool confirmed = false;  // by a quorum, for the next step
-    bool proposed = false;
-    Timestamp fresh;         // taken for it from the oracle (P8, K6)
-    Timestamp moved_from;    // of a read that locks: the read_ts that it came with; zero: it still has that (K6)
-    std::optional<proto::RangeReply> answer;  // ready, but not yet leased
-    env::DiskWait disk{};
-    std::unique_ptr<CommitProgress> progress{};  // null: it has not missed under its present latches
-  };
-  using Tasks = std::map<TaskId, Task>;
-
   /// A read of the past that waits for the disk, on any replica.
   struct ColdRead {
     replica::RequestToken from;
     Bytes body;
     env::DiskWait disk;
-  };
-
-  /// Who waits for one answer from elsewhere: it serves those who joined before it was asked for.
-  struct Round {
-    TaskId cookie = 0;  // of the question under way; zero: none
-    std::vector<TaskId> asked;
-    std::vector<TaskId> joined;
   };
 
   /// How much of the time something held, lately.
@@ -285,7 +218,6 @@ class DataMachine : public replica::Machine {
   void await_lock(TaskId id, Task& task, const proto::Locked& locked);
   void hasten(const proto::Locked& locked);
   void relatch(const std::vector<TaskId>& waiters, bool waited);
-  void unlatch(TaskId id, Task& task);
   bool is_abandoned(const proto::RecoverRequest& request) const;
   void note_renewal(const proto::RangeRequestBody& body);
   void sweep();
@@ -298,15 +230,6 @@ class DataMachine : public replica::Machine {
   void begin_anew();
   void watch_freeze();
 
-  bool is_routed(const proto::RangeRequest& request) const;
-  std::optional<proto::RangeReply> barred(bool in_doubt = false) const;
-  std::optional<proto::RangeReply> unsound(bool in_doubt = false) const;
-  bool is_barred(const proto::RangeRequestBody& body) const;
-  proto::Redirect redirect(bool in_doubt = false) const;
-  proto::Redirect redirect_for(const proto::RangeRequest& request) const;
-  void reply(replica::RequestToken to, const proto::RangeReply& what);
-  Bytes encode_command(CommandBody body, std::vector<CommandBody> riders = {}) const;
-  std::optional<Error> hold_back(uint32_t level, Code code, const std::string& what) const;
 
   void discard_aborted();
   bool may_propose_upkeep() const;
@@ -335,10 +258,7 @@ class DataMachine : public replica::Machine {
 
   // All below is the leader's.
   Tally tally_;
-  Tasks tasks_;
-  size_t task_bytes_ = 0;
-  TaskId last_id_ = 0;
-  Latches latches_;
+  TaskTable tasks_;
   LockWaits lock_waits_;
   std::vector<TaskId> cold_tasks_;  // wait for the disk
   TxnStatusCache verdicts_;
@@ -355,7 +275,6 @@ class DataMachine : public replica::Machine {
   proto::Postponements postponed_;            // J3: of the PENDING records here
   Riders riders_;
   Instant contended_until_{};                 // P21: a request has waited for the outcome of an attempt shortly before
-  std::vector<TaskId> ready_;  // to go on, in order
   mvcc::TimestampCache floor_;
   mvcc::TimestampCache record_floor_;
   mvcc::RecentWrites recent_;
@@ -365,9 +284,9 @@ class DataMachine : public replica::Machine {
   Timestamp used_;            // RC6: the highest timestamp of any request, while regional clocks are on
   Timestamp split_above_;     // RC10; zero: it is not known
   bool heard_lately_ = false; // somebody needed it since the last tick
-  Round timestamps_;
+  QuestionRound timestamps_;
   std::map<TaskId, uint64_t> questions_;  // to the oracle, by cookie: their numbers as floor_ has them
-  Round leases_;
+  QuestionRound leases_;
 
   GrantedReadLeases given_;
   bool ahead_open_ = false;                // E4: promises are out, and none was taken back

@@ -4,6 +4,7 @@
 #include "base/rule.hpp"
 #include "proto/cached_ranges.hpp"
 #include "range/data_machine.hpp"
+#include "range/refusals.hpp"
 #include "range/split.hpp"
 #include "replica/check_request.hpp"
 
@@ -96,10 +97,10 @@ void DataMachine::offer_lease(const proto::ReadRequest& request, proto::ReadRepl
 /// Nothing is under way, nor was a moment ago. Whoever does not know of promises does not keep E3 either, should he lead.
 bool DataMachine::is_calm() const {
   if (record().ahead_ms == 0 || !floor_known_ || host_.level() < level_of_promises) return false;
-  if (record().frozen || unsound() || !host_.config_settled() || host_.last() != host_.reached()) return false;
+  if (record().frozen || unsound(host_, record()) || !host_.config_settled() || host_.last() != host_.reached()) return false;
   if (record().may_have_locks()) return false;  // whoever meets one is sent to the leader
   if (!is_all_past()) return false;
-  const bool changes = std::ranges::any_of(tasks_, [](const auto& one) { return may_change(one.second.request.body); });
+  const bool changes = std::ranges::any_of(tasks_.all(), [](const auto& one) { return may_change(one.second.request.body); });
   return !(changes && DDB_KEEPS("E2.calm")) && host_.now() - changed_ >= options_.calm_before_promise;
 }
 
@@ -135,7 +136,7 @@ void DataMachine::go_on_alone() {
     if (host_.now() - asked_back_ >= question_interval) ask_back();
     return;
   }
-  std::ranges::move(std::exchange(awaiting_answers_, {}), std::back_inserter(ready_));
+  for (const TaskId id : std::exchange(awaiting_answers_, {})) tasks_.make_ready(id);
   run();
 }
 
@@ -143,7 +144,7 @@ Verdict DataMachine::evaluate_ahead(const proto::AheadRequest& request) const {
   const proto::RangeDescriptor& range = host_.descriptor();
   if (auto outdated = refuse_outdated(range, request.epoch)) return proto::RangeReply{*std::move(outdated)};
   if (request.range != range.id) return proto::RangeReply{Error{Code::refused, "that range is gone", "see ddb-split list", {}}};
-  if (auto held_back = hold_back(level_of_promises, Code::refused, "the present cannot be read everywhere"))
+  if (auto held_back = hold_back(host_, level_of_promises, Code::refused, "the present cannot be read everywhere"))
     return proto::RangeReply{*std::move(held_back)};
   if (request.ahead_ms == record().ahead_ms) return proto::RangeReply{proto::Done{}};
   return CommandBody{AheadCommand{request.ahead_ms}};

@@ -7,6 +7,7 @@
 #include "codec/archive.hpp"
 #include "env/span.hpp"
 #include "range/data_machine.hpp"
+#include "range/outgoing.hpp"
 #include "replica/record.hpp"
 
 namespace ddb::range {
@@ -50,7 +51,7 @@ bool DataMachine::is_all_past() const {
 
 void DataMachine::reply_when_past(const Task& task, const proto::RangeReply& what) {
   const Timestamp newest = task.from.connection ? newest_told(task, what) : Timestamp{};
-  if (!newest || newest <= clock_->past(host_.now())) return reply(task.from, what);
+  if (!newest || newest <= clock_->past(host_.now())) return send_reply(host_, task.from, what);
   host_.reply_when_past(task.from, codec::encode(what), newest);
 }
 

@@ -6,6 +6,7 @@
 #include "codec/archive.hpp"
 #include "mvcc/key.hpp"
 #include "range/data_machine.hpp"
+#include "range/refusals.hpp"
 
 namespace ddb::range {
 
@@ -94,7 +95,7 @@ void DataMachine::fetched() {
   for (const TaskId id : std::exchange(cold_tasks_, {})) {
     Task& task = tasks_.at(id);
     if (task.disk.is_pending()) cold_tasks_.push_back(id);
-    else if (task.latched || !DDB_KEEPS("OV6.latch")) ready_.push_back(id);
+    else if (task.latched || !DDB_KEEPS("OV6.latch")) tasks_.make_ready(id);
     else latch(id, task);  // R1: a read holds nothing, so a commit below it may be under way by now
   }
   run();
@@ -102,7 +103,7 @@ void DataMachine::fetched() {
     if (read.disk.is_pending()) cold_reads_.push_back(std::move(read));
     else request(read.from, read.body, std::move(read.disk));
   }
-  const bool may_collect = collector_disk_.has_missed() && collector_.sweeping() && !barred() && host_.lease_valid();
+  const bool may_collect = collector_disk_.has_missed() && collector_.sweeping() && !barred(host_, record()) && host_.lease_valid();
   if (may_collect && wants_upkeep()) follow_collector();
   if (!cold_tasks_.empty() || !cold_reads_.empty() || collector_disk_.is_pending()) host_.await_fetch();
 }
@@ -110,7 +111,7 @@ void DataMachine::fetched() {
 void DataMachine::list_disk_waiters(std::vector<replica::RequestToken>& out, bool is_log_slow) const {
   for (const ColdRead& read : cold_reads_) out.push_back(read.from);
   if (cold_tasks_.empty() && !apply_disk_.is_pending() && !is_log_slow) return;
-  for (const auto& [id, task] : tasks_) {
+  for (const auto& [id, task] : tasks_.all()) {
     if (task.from.connection) out.push_back(task.from);
   }
 }

@@ -10,6 +10,7 @@
 #include "mvcc/reader.hpp"
 #include "proto/level.hpp"
 #include "range/data_machine.hpp"
+#include "range/refusals.hpp"
 #include "replica/record.hpp"
 
 namespace ddb::range {
@@ -73,7 +74,7 @@ bool DataMachine::awaits_rows(TaskId id, Task& task) {
   // K19. The client repeats its request after a pause, so nothing is kept for it here.
   if (read->keys.size() == 1 && !read->holds_turns && (!floor_known_ || host_.now() - term_began_ < reclaim_time) &&
       codec::is_database_lock(read->keys.front()))
-    return finish(id, redirect()), true;
+    return finish(id, redirect(host_)), true;
   const bool waits = read->waits && read->keys.size() == 1;
   task.busy.clear();
   task.modes.clear();
@@ -212,7 +213,7 @@ void DataMachine::pass_rows(RowLocks::Changes changes, bool committed) {
     const env::LockMode mode = read.lock == env::LockMode::none ? env::LockMode::update : task.modes.front();
     finish(id, row_locks_.way(read.keys.front(), read.update_id, mode).value_or(proto::GiveWay{}));
   }
-  for (const TaskId id : changes.gone) finish(id, redirect());
+  for (const TaskId id : changes.gone) finish(id, redirect(host_));
 }
 
 /// K7: what it has written others may lock from now on. Where it has failed, an older program takes that for the end.
@@ -324,7 +325,7 @@ void DataMachine::follow_rows(const CommandBody& applied, bool own) {
 }
 
 /// Who waits beyond the split.
-std::vector<DataMachine::TaskId> DataMachine::shrink_rows() {
+std::vector<TaskId> DataMachine::shrink_rows() {
   const env::KeySpan& left = host_.descriptor().span;
   if (!left.end.empty()) split_off_ = row_locks_.hand_over({left.end, {}}, bequeathed_max, host_.now(), {});
   return row_locks_.shrink(left);

@@ -5,6 +5,8 @@
 #include "proto/request_kinds.hpp"
 #include "range/data_machine.hpp"
 #include "range/evaluate_batch.hpp"
+#include "range/outgoing.hpp"
+#include "range/refusals.hpp"
 #include "replica/check_request.hpp"
 
 namespace ddb::range {
@@ -20,7 +22,7 @@ constexpr int locks_evaded_max = 4;
 /// F5, F8.
 bool DataMachine::close(Timestamp ts) {
   if (DDB_KEEPS("F5")) floor_.raise_all(ts);
-  return floor_known_ && !unsound() && !(record().frozen && DDB_KEEPS("F8"));
+  return floor_known_ && !unsound(host_, record()) && !(record().frozen && DDB_KEEPS("F8"));
 }
 
 /// F15. The request has waited for the latches of its whole span (R1), so all that may commit there at or below read_ts is applied.
@@ -53,9 +55,9 @@ std::optional<proto::RangeReply> DataMachine::read_closed(const proto::RangeRequ
   const Timestamp ahead = closed ? promised() : Timestamp{};
   const bool is_settled = closed && (read.read_ts <= *closed || (!read.newest && has_reached(read.index)));
   if (closed && !is_settled && (read.newest || read.read_ts > ahead)) return proto::Behind{Why::not_closed, *closed};
-  if (!closed || unsound()) return proto::Behind{Why::unfit, {}};
+  if (!closed || unsound(host_, record())) return proto::Behind{Why::unfit, {}};
   if (auto ok = replica::check_request(request.body, options_.commit_bytes_max); !ok) return ok.error();
-  if (!is_routed(request)) return redirect_for(request);
+  if (!is_routed(host_, request)) return redirect_for(host_, request);
   if (!is_settled) held_.read(read.read_ts);
   proto::RangeReply reply = disk.compute(host_.state(), env::Priority::foreground, [&] {
     return read.newest ? read_newest(request.body, *closed) : read_past(request.body, read);
@@ -77,10 +79,10 @@ proto::RangeReply DataMachine::validate_ahead(const proto::RangeRequest& request
   using Why = proto::Behind::Why;
   const auto& validate = std::get<proto::ValidateRequest>(request.body);
   const auto closed = host_.closed();
-  if (!closed || unsound()) return proto::Behind{Why::unfit, {}};
+  if (!closed || unsound(host_, record())) return proto::Behind{Why::unfit, {}};
   if (validate.at > std::max(*closed, promised())) return proto::Behind{Why::not_closed, *closed};
   if (auto ok = replica::check_request(request.body, options_.commit_bytes_max); !ok) return ok.error();
-  if (!is_routed(request)) return redirect_for(request);
+  if (!is_routed(host_, request)) return redirect_for(host_, request);
   if (validate.at > *closed) held_.read(validate.at);
   mvcc::TimestampCache floor;
   mvcc::RecentWrites none;
@@ -124,7 +126,7 @@ bool DataMachine::answer_at_rest(replica::RequestToken from, BytesView body) {
   env::DiskWait disk;
   const auto told = read_closed(*request, disk);
   if (!told || !std::holds_alternative<proto::ReadReply>(*told)) return false;
-  reply(from, *told);
+  send_reply(host_, from, *told);
   return true;
 }
 

@@ -4,6 +4,8 @@
 
 #include "base/rule.hpp"
 #include "range/data_machine.hpp"
+#include "range/outgoing.hpp"
+#include "range/refusals.hpp"
 #include "replica/check_request.hpp"
 
 namespace ddb::range {
@@ -11,10 +13,10 @@ namespace ddb::range {
 void DataMachine::tick() {
   if (!host_.leads()) return;
   watch_freeze();
-  if (barred()) return;
+  if (barred(host_, record())) return;
   // R3: so that the next writer of a key that was read as of now need not ask the oracle.
   const bool stale = std::exchange(heard_lately_, false) && floor_.any_open() && options_.timestamp_slack.count() > 0;
-  if (stale && timestamps_.cookie == 0) ask_timestamp();
+  if (stale && timestamps_.cookie() == 0) ask_timestamp();
   collector_.observe(record(), host_.descriptor().span, host_.allowance(), host_.now());
   if (wants_upkeep()) host_.lease_valid() ? follow_collector() : wake_for_upkeep();
   discard_aborted();
@@ -34,9 +36,9 @@ void DataMachine::tick() {
 void DataMachine::discard_aborted() {
   const auto entries = record().tentatives.all();
   const auto aborted = std::ranges::find(entries, mvcc::Tentative::State::aborted, &mvcc::Tentative::state);
-  if (aborted == entries.end() || upkeep_ != 0 || !floor_known_ || !host_.leads() || barred() || !may_propose_upkeep()) return;
-  const TaskId id = ++last_id_;
-  if (host_.propose(encode_command(ResolveCommand{{aborted->attempt.id, aborted->attempt.c0}, std::nullopt, {}}), id)) upkeep_ = id;
+  if (aborted == entries.end() || upkeep_ != 0 || !floor_known_ || !host_.leads() || barred(host_, record()) || !may_propose_upkeep()) return;
+  const TaskId id = tasks_.next_id();
+  if (host_.propose(encode_command(host_, ResolveCommand{{aborted->attempt.id, aborted->attempt.c0}, std::nullopt, {}}), id)) upkeep_ = id;
 }
 
 bool DataMachine::may_propose_upkeep() const {
@@ -66,13 +68,13 @@ bool DataMachine::is_collecting() const { return upkeep_ != 0 || collector_.swee
 /// A11: writes wait for the space, so the next piece does not wait for a tick.
 void DataMachine::hurry_collection() {
   constexpr int pieces_max = 16;  // without garbage, in one go
-  if (!collector_.sweeping() || !host_.allowance().is_urgent || !host_.leads() || barred()) return;
+  if (!collector_.sweeping() || !host_.allowance().is_urgent || !host_.leads() || barred(host_, record())) return;
   for (int piece = 0; piece < pieces_max && collector_.sweeping() && wants_upkeep() && host_.lease_valid(); ++piece) follow_collector();
 }
 
 /// L4: in a quiesced range there is no lease; asking for one wakes it.
 void DataMachine::wake_for_upkeep() {
-  upkeep_ = ++last_id_;
+  upkeep_ = tasks_.next_id();
   host_.confirm(upkeep_);
 }
 
@@ -85,7 +87,7 @@ void DataMachine::upkeep_confirmed() {
 
 void DataMachine::follow_collector() {
   if (!collector_.sweeping()) return begin_threshold();
-  const TaskId id = ++last_id_;
+  const TaskId id = tasks_.next_id();
   Collector advanced = collector_;
   auto piece = collector_disk_.compute(host_.state(), env::Priority::background,
                                        [&] { return advanced.next(host_.state(), host_.descriptor().span, record(), host_.now()); });
@@ -94,25 +96,25 @@ void DataMachine::follow_collector() {
   for (const auto& span : collector_.take_cleared()) host_.cleared(span);
   const auto* rows = piece ? std::get_if<CollectCommand>(&*piece) : nullptr;
   if (rows != nullptr && rows->span.member != 0 && options_.needs) options_.needs(replica::level_of_groups);
-  if (piece && host_.propose(encode_command(std::move(*piece)), id)) upkeep_ = id;
+  if (piece && host_.propose(encode_command(host_, std::move(*piece)), id)) upkeep_ = id;
 }
 
 /// L3: a threshold changes under a latch on everything. F3: never beyond what the oracle's log allows.
 void DataMachine::begin_threshold() {
-  upkeep_ = ++last_id_;
-  if (latches_.acquire(upkeep_, {.keys = {}, .records = {}, .shared = {}, .all = DDB_KEEPS("L3.threshold")}))
-    ready_.push_back(upkeep_);
+  upkeep_ = tasks_.next_id();
+  if (tasks_.latches().acquire(upkeep_, {.keys = {}, .records = {}, .shared = {}, .all = DDB_KEEPS("L3.threshold")}))
+    tasks_.make_ready(upkeep_);
 }
 
 void DataMachine::propose_threshold() {
-  if (host_.propose(encode_command(Collector::allowed(host_.descriptor().span, host_.allowance(), host_.level())), upkeep_)) return;
-  latches_.release(std::exchange(upkeep_, 0), ready_);
+  if (host_.propose(encode_command(host_, Collector::allowed(host_.descriptor().span, host_.allowance(), host_.level())), upkeep_)) return;
+  tasks_.release(std::exchange(upkeep_, 0));
 }
 
 void DataMachine::upkeep_applied(const DataCommand& command) {
   const TaskId id = std::exchange(upkeep_, 0);
   if (!std::holds_alternative<ThresholdCommand>(command.body)) return;
-  latches_.release(id, ready_);
+  tasks_.release(id);
   collector_.begin_sweep(host_.descriptor().span, record(), host_.allowance());
 }
 

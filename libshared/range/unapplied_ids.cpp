@@ -1,12 +1,14 @@
-// Finds the ids in log entries that are not applied yet, for an oracle that asks which ids are in use (N5).
+#include "range/unapplied_ids.hpp"
+
+#include <variant>
+
 #include "base/overloaded.hpp"
 #include "codec/archive.hpp"
 #include "range/data_command.hpp"
-#include "range/data_machine.hpp"
 
 namespace ddb::range {
 
-replica::UnappliedIds DataMachine::coming(BytesView command) const {
+replica::UnappliedIds unapplied_ids(BytesView command) {
   replica::UnappliedIds out;
   const auto decoded = codec::decode<DataCommand>(command);
   if (!decoded) return out;
