@@ -16,6 +16,7 @@
 #include "range/evaluate_current.hpp"
 #include "range/outgoing.hpp"
 #include "range/refusals.hpp"
+#include "range/reply_delay.hpp"
 #include "range/request_footprint.hpp"
 #include "range/unapplied_ids.hpp"
 #include "replica/check_request.hpp"
@@ -29,9 +30,6 @@ constexpr size_t rider_bytes_max = 16 << 10;  // of its request
 constexpr Duration contended_wait_min = std::chrono::milliseconds{4};  // P21: longer than an outcome takes that is sent at once
 constexpr Duration contention_lasts = std::chrono::seconds{1};
 
-/// OV13: a few floors of records stay, because forgetting one refuses all older attempts of the range (V2).
-size_t ageing_bytes_of(const mvcc::TimestampCache& record_floor) { return record_floor.bytes() > 2048 ? record_floor.bytes() : 0; }
-
 Error overloaded() {
   return {Code::try_again, "the range has too many requests under way", "repeat the request a little later", {}};
 }
@@ -40,11 +38,6 @@ Error overloaded() {
 Error unheard() {
   return {Code::refused, "a timestamp of the request is above any that the oracle has given",
           "take timestamps from this cluster's oracle", {}};
-}
-
-proto::RangeDescriptor raised(proto::RangeDescriptor range, const RaiseCommand& command) {
-  range.epoch.split = command.split;
-  return range;
 }
 
 /// What has been done, in the words of who asked for it. `range`: as it was before.
@@ -109,21 +102,20 @@ Duration lock_patience(const DataOptions& options, const proto::RangeRequestBody
 DataMachine::DataMachine(replica::MachineHost& host, const DataOptions& options)
     : host_{host},
       options_{options},
+      applier_{host, options.columns},
       tally_{host},
       tasks_{options.latched_many},
       row_locks_{options.row_locks},
       sweeper_{options.sweep},
-      recent_{options.recent_writes_max},
+      floors_{options.recent_writes_max},
+      oracle_{host, floors_, options.timestamp_slack},
       collector_{options.collect} {}
 
 // Every replica
 
 void DataMachine::loaded() {
-  clock_ = &host_.regional_clock();
-  state_.load(host_.state(), host_.descriptor().id);
-  changes_.loaded(host_);
-  if (DDB_KEEPS("CC4.snapshot")) columns_.drop({});
-  growth_ = {};
+  oracle_.load();
+  applier_.load();
 }
 
 std::vector<env::TableSpan> DataMachine::spans(const proto::RangeDescriptor& descriptor) const {
@@ -137,23 +129,24 @@ std::vector<env::TableSpan> DataMachine::spans(const proto::RangeDescriptor& des
 
 void DataMachine::apply(LogIndex index, Term term, BytesView bytes, std::optional<uint64_t> cookie, env::WriteBatch& out) {
   const auto scope = request_crash_scope("apply", host_.descriptor().id.value);
-  if (apply_disk_.is_pending() && host_.may_postpone_entry()) return host_.postpone_entry();
+  if (applier_.awaits_disk() && host_.may_postpone_entry()) return host_.postpone_entry();
   const auto command = codec::decode<DataCommand>(bytes);
   DDB_ASSERT(command);  // of a kind that this version does not know: to go on would be to diverge
   if (postpones_upkeep(command->body)) return host_.postpone_entry();
-  const auto* absorb = std::get_if<AbsorbCommand>(&command->body);
-  if (absorb != nullptr && state_.takes(*command, host_.descriptor()) && !host_.has_reached(absorb->right)) return;
+  if (applier_.awaits_neighbour(*command)) return;
   const auto pending = [&] { return std::ranges::count(record().tentatives.all(), mvcc::Tentative::State::pending, &mvcc::Tentative::state); };
   const auto was_pending = pending();
-  const auto taken = change_state({index, term}, *command, out);
+  const auto taken = applier_.apply({index, term}, *command, out);
   if (!taken) return host_.postpone_entry();
   const bool done = *taken;
-  columns_.invalidate(out);
   if (done) {
     for (const CommandBody& rider : command->riders) note_applied(rider, cookie.has_value());
     note_applied(command->body, cookie.has_value());
   }
-  if (pending() < was_pending && floor_known_) note_decided();
+  if (pending() < was_pending && floors_.are_known()) {
+    floors_.note_decided(record());
+    all_unlocked_ = true;
+  }
   if (!cookie) return;
   if (!command->riders.empty()) answer_riders(riders_.take(*cookie), done);
   if (*cookie == upkeep_) return upkeep_applied(*command);
@@ -172,16 +165,20 @@ void DataMachine::apply(LogIndex index, Term term, BytesView bytes, std::optiona
 }
 
 void DataMachine::note_applied(const CommandBody& command, bool is_own) {
-  note_growth(command);
-  changes_.applied(command, host_);
-  reshape(command);
+  applier_.note_applied(command);
+  if (std::holds_alternative<SplitCommand>(command)) split_lately_ = true;
+  // M2: what was read in the right half, another leader knew.
+  if (const auto* absorb = std::get_if<AbsorbCommand>(&command); absorb != nullptr && floors_.are_known() && DDB_KEEPS("M2.floor")) begin_term(absorb->floor);
   follow_rows(command, is_own);
   if (is_urgent(command)) host_.hurry_followers();
-  if (floor_known_) remember_writes(command);
+  if (!floors_.are_known()) return;
+  floors_.remember_writes(command);
+  if (const auto* decide = std::get_if<DecideCommand>(&command)) unlocked_.append_range(decide->keys);
+  if (const auto* resolve = std::get_if<ResolveCommand>(&command)) unlocked_.append_range(resolve->keys);
 }
 
 proto::RangeChange DataMachine::change_since(Timestamp since) const {
-  return unsound(host_, record()) ? proto::RangeChange::unknown : changes_.change_since(since, record());
+  return unsound(host_, record()) ? proto::RangeChange::unknown : applier_.change_since(since);
 }
 
 replica::UnappliedIds DataMachine::coming(BytesView command) const { return unapplied_ids(command); }
@@ -192,32 +189,6 @@ bool DataMachine::is_split_or_merge(BytesView bytes) const {
                      std::holds_alternative<AbsorbCommand>(command->body));
 }
 
-void DataMachine::note_growth(const CommandBody& command) {
-  replica::Load* load = host_.load();
-  if (load == nullptr) return;
-  const auto rows = growth_.count(command, host_.now());
-  if (rows.all > 0) load->grew(rows.all, rows.in_order, host_.now());
-}
-
-/// What the entry makes of the range itself.
-void DataMachine::reshape(const CommandBody& done) {
-  std::visit(Overloaded{[&](const SplitCommand& c) {
-                          host_.split(c.left, c.right);
-                          if (DDB_KEEPS("CC4")) columns_.drop(mvcc::stored_span(c.right.span));
-                          growth_ = {};
-                          split_lately_ = true;
-                        },
-                        [&](const AbsorbCommand& c) {
-                          host_.become(c.merged, c.right.right);
-                          growth_ = {};
-                          // M2: what was read in the right half, another leader knew.
-                          if (floor_known_ && DDB_KEEPS("M2.floor")) begin_term(c.floor);
-                        },
-                        [&](const RaiseCommand& c) { host_.become(raised(host_.descriptor(), c), {}); },
-                        [](const auto&) {}},
-             done);
-}
-
 void DataMachine::replicas_changed(uint64_t cookie) {
   const auto task = tasks_.find(cookie);
   if (task != tasks_.end()) answer(cookie, task->second, proto::ChangeReplicasReply{host_.descriptor()});
@@ -225,42 +196,14 @@ void DataMachine::replicas_changed(uint64_t cookie) {
 
 // The leader
 
-void DataMachine::remember_writes(const CommandBody& command) {
-  const auto resolved = [&](const std::vector<Bytes>& keys, std::optional<Timestamp> commit_ts) {
-    if (commit_ts) last_commit_ = std::max(last_commit_, *commit_ts);
-    for (const Bytes& key : keys) {
-      if (commit_ts) recent_.note(key, *commit_ts);
-      unlocked_.push_back(key);
-    }
-  };
-  std::visit(Overloaded{[&](const CommitCommand& c) {
-                          last_commit_ = std::max(last_commit_, c.commit_ts);
-                          for (const VersionWrite& write : c.writes) recent_.note(write.key, c.commit_ts);
-                        },
-                        [&](const DecideCommand& c) { resolved(c.keys, c.commit_ts); },
-                        [&](const ResolveCommand& c) { resolved(c.keys, c.commit_ts); },
-                        [](const auto&) {}},
-             command);
-}
-
-/// T1: nobody knows the keys of these locks.
-void DataMachine::note_decided() {
-  for (const mvcc::Tentative& entry : record().tentatives.all()) {
-    if (entry.state == mvcc::Tentative::State::committed && DDB_KEEPS("T3.recent")) recent_.miss(entry.ts);
-  }
-  all_unlocked_ = true;
-}
-
-void DataMachine::prefetch(bool leads) const { leads ? prefetch_memory(this, sizeof *this) : prefetch_memory(&state_, sizeof state_); }
+void DataMachine::prefetch(bool leads) const { leads ? prefetch_memory(this, sizeof *this) : applier_.prefetch(); }
 
 size_t DataMachine::cache_bytes() const {
-  return recent_.bytes() + floor_.bytes() + ageing_bytes_of(record_floor_) + row_locks_.floor_bytes() + verdicts_.bytes() + committed_.bytes();
+  return floors_.bytes() + row_locks_.floor_bytes() + verdicts_.bytes() + committed_.bytes();
 }
 
 void DataMachine::age_caches() {
-  recent_.age();
-  floor_.age();
-  if (ageing_bytes_of(record_floor_) > 0) record_floor_.age();
+  floors_.age();
   row_locks_.age_floors();
   verdicts_.clear();
   committed_.clear();
@@ -286,12 +229,9 @@ void DataMachine::lost_leadership() {
   sweeper_.reset();
   renewed_.clear();
   riders_ = {};
-  floor_.clear();
-  record_floor_.clear();
-  recent_ = mvcc::RecentWrites{options_.recent_writes_max};
-  floor_known_ = false;
+  floors_.end_term(options_.recent_writes_max);
   timestamps_ = {};
-  questions_.clear();
+  oracle_.forget_questions();
   leases_ = {};
   given_.forget();
   awaiting_answers_.clear();
@@ -338,8 +278,8 @@ void DataMachine::request(replica::RequestToken from, BytesView body, env::DiskW
     return send_reply(host_, from, overloaded());
   }
   note_committed(request->body);
-  if (auto* read = std::get_if<proto::ReadRequest>(&request->body); read != nullptr && read->wants_current && read->newest && !clock_->is_on())
-    read->read_ts = std::max({read->read_ts, last_commit_, heard_});  // P20
+  if (auto* read = std::get_if<proto::ReadRequest>(&request->body); read != nullptr && read->wants_current && read->newest && !oracle_.clock().is_on())
+    read->read_ts = std::max({read->read_ts, floors_.last_commit(), oracle_.heard()});  // P20
   const TaskId id = tasks_.next_id();
   Task& task = tasks_.add(id, from, std::move(*request), body.size());
   prepare_change(task.request.body);
@@ -349,38 +289,20 @@ void DataMachine::request(replica::RequestToken from, BytesView body, env::DiskW
 
 /// R1: no timestamp that the oracle may yet give. L2: no write before this term's floor.
 void DataMachine::admit(TaskId id, Task& task) {
-  heard_lately_ = true;
-  if (is_known(task) || hears_from_store(task)) return latch(id, task);
+  if (oracle_.admits(task)) return latch(id, task);
   timestamps_.join(id);
   if (timestamps_.cookie() == 0) ask_timestamp();
 }
 
-bool DataMachine::is_known(const Task& task) const {
-  const bool writes = !std::holds_alternative<proto::ReadRequest>(task.request.body);
-  if (writes && !floor_known_) return false;
-  return heard_ && replica::highest_timestamp(task.request.body) <= highest_possible(heard_);
-}
-
-/// What a request may name when `heard` is the highest timestamp known to be given out.
-Timestamp DataMachine::highest_possible(Timestamp heard) const {
-  return Timestamp{heard.value + Timestamp::of(static_cast<uint64_t>(options_.timestamp_slack.count()), 0).value};
-}
-
 void DataMachine::ask_timestamp() {
   timestamps_.begin(tasks_.next_id());
-  want_timestamp(timestamps_.cookie());
-}
-
-void DataMachine::want_timestamp(TaskId cookie) {
-  questions_[cookie] = floor_.ask();
-  host_.want_timestamp(cookie);
+  oracle_.want_timestamp(timestamps_.cookie());
 }
 
 void DataMachine::timestamp(uint64_t cookie, Timestamp ts) {
-  heard_ = std::max({heard_, ts, clock_->ceiling()});
-  if (const auto question = questions_.extract(cookie)) floor_.settle(question.mapped(), ts);
-  if (!floor_known_) {
-    begin_term(first_floor(ts));
+  oracle_.answered(cookie, ts);
+  if (!floors_.are_known()) {
+    begin_term(oracle_.first_floor(ts));
     begin_ahead(ts);
   }
   if (cookie == timestamps_.cookie()) {
@@ -389,9 +311,7 @@ void DataMachine::timestamp(uint64_t cookie, Timestamp ts) {
   admit_known(timestamps_.take_joined(), false);
   if (timestamps_.is_due()) ask_timestamp();
   if (const auto task = tasks_.find(cookie); task != tasks_.end()) {
-    const bool merges = std::holds_alternative<proto::MergeRequest>(task->second.request.body);
-    task->second.fresh = merges && DDB_KEEPS("RC2.merge") ? std::max(ts, clock_->ceiling()) : ts;
-    used_ = std::max(used_, ts);
+    oracle_.give(task->second, ts);
     if (std::holds_alternative<proto::ReadRequest>(task->second.request.body)) {
       move_read(cookie, task->second, ts);
     } else {
@@ -403,22 +323,15 @@ void DataMachine::timestamp(uint64_t cookie, Timestamp ts) {
 
 /// L2: `fresh` was asked for after an entry of the own term was applied, so it is above all that went before.
 void DataMachine::begin_term(Timestamp fresh) {
-  floor_known_ = true;
-  term_began_ = host_.now();
-  term_floor_ = std::max(term_floor_, fresh);
+  floors_.begin_term(fresh, oracle_.highest_possible(fresh), host_.now());
   if (DDB_KEEPS("K22.term")) row_locks_.raise_floors(fresh);
-  if (DDB_KEEPS("L2")) {
-    floor_.raise_all(fresh);
-    record_floor_.raise_all(fresh);
-  }
-  recent_.start(highest_possible(fresh));
 }
 
 /// Those who joined after the question left wait for the next answer: theirs may be newer timestamps.
 void DataMachine::admit_known(const std::vector<TaskId>& waiting, bool asked) {
   for (const TaskId id : waiting) {
     Task& task = tasks_.at(id);
-    if (is_known(task)) {
+    if (oracle_.is_known(task)) {
       latch(id, task);
     } else if (asked) {
       finish(id, unheard());
@@ -429,31 +342,19 @@ void DataMachine::admit_known(const std::vector<TaskId>& waiting, bool asked) {
 }
 
 void DataMachine::latch(TaskId id, Task& task) {
-  if (clock_->is_on()) used_ = std::max(used_, replica::highest_timestamp(task.request.body));
+  oracle_.note_use(task);
   if (awaits_rows(id, task) || passes_holders(id, task)) return;
   bool granted = false;
   if (const auto reading = reading_of(task.request.body, task.moved_from && DDB_KEEPS("K16.latch"))) {
     const bool passes_key = !riders_.was_used() && committed_row(task);  // K17; with P18, a write may be passing that lock
     granted = !DDB_KEEPS("R1") || tasks_.latches().wait(id, passes_key ? no_keys : *reading->keys, reading->spans);
-    if (!granted || passes_key) raise_floor(task);
+    if (!granted || passes_key) floors_.raise_for(task);
     if (passes_key) host_.hurry();  // B5: its commit will need the key
   } else {
     task.latched = true;
     granted = tasks_.latches().acquire(id, want_of(task.request.body));
   }
   granted ? tasks_.make_ready(id) : host_.hurry();
-}
-
-/// So that nobody who gets a latch while the read waits commits at or below it.
-void DataMachine::raise_floor(const Task& task) {
-  const auto reading = reading_of(task.request.body, static_cast<bool>(task.moved_from));
-  if (!reading || !DDB_KEEPS("R3")) return;
-  for (const Bytes& key : *reading->keys) reading->ts ? floor_.raise(key, reading->ts) : floor_.raise_to_now(key);
-  for (const env::KeySpan& span : reading->spans) env::is_point(span) ? floor_.raise(span.start, reading->ts) : floor_.raise(span, reading->ts);
-  const auto* read = std::get_if<proto::ReadRequest>(&task.request.body);
-  if (read == nullptr || !read->wants_current || task.fresh || !DDB_KEEPS("P20.open")) return;
-  for (const Bytes& key : *reading->keys) floor_.raise_to_now(key);
-  for (const env::KeySpan& span : reading->spans) floor_.raise_to_now(span);
 }
 
 void DataMachine::applied() {
@@ -490,7 +391,7 @@ void DataMachine::proceed(TaskId id) {
 
 /// A read holds nothing meanwhile: nobody may commit below it on the strength of a lease that comes back.
 void DataMachine::await_lease(TaskId id) {
-  raise_floor(tasks_.at(id));
+  floors_.raise_for(tasks_.at(id));
   leases_.join(id);
   if (leases_.cookie() == 0) ask_lease();
 }
@@ -539,7 +440,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
   tally_.end(task.request.body, verdict);
   if (auto* reply = std::get_if<proto::RangeReply>(&verdict)) {
     if (auto* read = std::get_if<proto::ReadReply>(reply)) {
-      if (!floor_known_ && is_news(read->read_ts)) return timestamps_.join(id);
+      if (!floors_.are_known() && oracle_.is_news(read->read_ts)) return timestamps_.join(id);
       offer_lease(std::get<proto::ReadRequest>(task.request.body), *read);
       read->busy = task.busy;
       if (task.lock_floor > std::get<proto::ReadRequest>(task.request.body).read_ts) read->lock_floor = task.lock_floor;
@@ -557,7 +458,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
     return answer(id, task, std::move(*reply));
   }
   if (DDB_KEEPS("P8.lease")) task.confirmed = false;  // what comes next takes its time
-  if (std::holds_alternative<NeedsTimestamp>(verdict)) return catches_up(id, task) ? void() : want_fresh(id);
+  if (std::holds_alternative<NeedsTimestamp>(verdict)) return catches_up(id, task) ? void() : oracle_.want_fresh(id, task);
   auto& command = std::get<CommandBody>(verdict);
   if (is_client_write(command)) {  // A7: what is decided may be finished
     if (auto full = makes_room(task.request.body) ? host_.no_room_to_delete() : host_.no_room()) return refuse_full(id, task, *std::move(full));
@@ -569,7 +470,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
 
 Verdict DataMachine::verdict_of(const Task& task, mvcc::KeySampler* passed) {
   const auto scope = proto::range_crash_scope(task.request.body, host_.descriptor().id);
-  const CommitContext context{host_.state(), floor_, record_floor_, recent_, record(), task.fresh, task.progress.get(), &riders_};
+  const CommitContext context = floors_.context(host_.state(), record(), task.fresh, task.progress.get(), riders_);
   return std::visit(
       Overloaded{[&](const proto::ReadRequest& r) { return verdict_of_read(context, r, passed); },
                  [&](const proto::CommitRequest& r) { return evaluate_commit(context, r); },
@@ -597,11 +498,11 @@ Verdict DataMachine::verdict_of_read(const CommitContext& context, const proto::
   const ReadLimits limits = read_limits(read);
   Verdict verdict =
       read.spans.empty()
-          ? evaluate_read(host_.state(), read, record(), limits, context.fresh, floor_, {passed, &recent_, columns_, &riders_})
-          : evaluate_batch({host_.state(), record(), host_.descriptor().span, limits, passed, recent_.tombstones(), &floor_, &tasks_.latches(), &riders_}, read);
-  auto* rows = read.wants_current && !clock_->is_on() ? std::get_if<proto::ReadReply>(std::get_if<proto::RangeReply>(&verdict)) : nullptr;
+          ? evaluate_read(host_.state(), read, record(), limits, context.fresh, floors_.of_keys(), {passed, &floors_.recent(), applier_.columns(), &riders_})
+          : evaluate_batch({host_.state(), record(), host_.descriptor().span, limits, passed, floors_.recent().tombstones(), &floors_.of_keys(), &tasks_.latches(), &riders_}, read);
+  auto* rows = read.wants_current && !oracle_.clock().is_on() ? std::get_if<proto::ReadReply>(std::get_if<proto::RangeReply>(&verdict)) : nullptr;
   if (rows != nullptr)
-    verdict = confirm_current(context, read, std::move(*rows), floor_known_ ? std::max(last_commit_, term_floor_) : Timestamp{UINT64_MAX});
+    verdict = confirm_current(context, read, std::move(*rows), floors_.are_known() ? floors_.newest() : Timestamp{UINT64_MAX});
   return verdict;
 }
 
@@ -609,8 +510,7 @@ Verdict DataMachine::verdict_of_read(const CommitContext& context, const proto::
 void DataMachine::refuse_full(TaskId id, Task& task, Error full) {
   has_refused_writes_ = true;
   const auto* commit = std::get_if<proto::CommitRequest>(&task.request.body);
-  if (commit != nullptr && full.code == Code::store_full && DDB_KEEPS("V5.full"))
-    record_floor_.raise(env::point_span(transaction_key(commit->writes.front().key, commit->attempt.id)), commit->attempt.c0);
+  if (commit != nullptr && full.code == Code::store_full && DDB_KEEPS("V5.full")) floors_.bar_attempt(*commit);
   answer(id, task, std::move(full));
 }
 
@@ -689,7 +589,7 @@ void DataMachine::relatch(const std::vector<TaskId>& waiters, bool waited) {
 /// V4. By this leader's clock: none is in the record (A4).
 bool DataMachine::is_abandoned(const proto::RecoverRequest& request) const {
   const auto renewed = renewed_.find(transaction_key(request.anchor, request.attempt.id));
-  const Instant since = renewed == renewed_.end() ? term_began_ : std::max(renewed->second, term_began_);
+  const Instant since = renewed == renewed_.end() ? floors_.term_began() : std::max(renewed->second, floors_.term_began());
   return host_.now() - since >= options_.pending_patience;
 }
 
@@ -724,7 +624,7 @@ void DataMachine::hold_rider(TaskId id, Task& task, CommandBody command) {
     if (host_.now() - since >= contended_wait_min) contended_until_ = host_.now() + contention_lasts;
   }
   const Timestamp commit_ts = riders_.add({id, std::move(command), host_.descriptor().epoch.split}, host_.now() + options_.rider_patience);
-  last_commit_ = std::max(last_commit_, commit_ts);
+  floors_.note_commit(commit_ts);
   tasks_.unlatch(id, task);
   relatch(waiters, false);
 }
@@ -765,7 +665,7 @@ void DataMachine::answer(TaskId id, Task& task, proto::RangeReply&& reply) {
 
 void DataMachine::finish(TaskId id, const proto::RangeReply& what) {
   const auto task = tasks_.find(id);
-  clock_->is_on() ? reply_when_past(task->second, what) : send_reply(host_, task->second.from, what);
+  oracle_.clock().is_on() ? reply_when_past(host_, oracle_.clock(), record(), floors_, task->second, what) : send_reply(host_, task->second.from, what);
   const auto over = tasks_.remove(task);
   unlock_written(over.mapped().request.body, what);
 }

@@ -19,7 +19,7 @@
 //
 // A request whose rows are not in memory is evaluated again once they are; a write keeps its latches (OV6, data_machine_disk.cpp).
 //
-// With regional clocks, an answer then waits until what it tells of is past (RC4, data_machine_clock.cpp).
+// With regional clocks, an answer then waits until what it tells of is past (RC4, reply_delay.hpp).
 //
 // None of this is for what is closed: that any replica can answer at once (F13, data_machine_past.cpp).
 //
@@ -31,21 +31,19 @@
 #include <vector>
 
 #include "env/disk_wait.hpp"
-#include "mvcc/recent_writes.hpp"
-#include "mvcc/timestamp_cache.hpp"
 #include "proto/postponed.hpp"
+#include "range/applier.hpp"
 #include "range/read_leases.hpp"
-#include "range/change_tracker.hpp"
 #include "range/collector.hpp"
 #include "range/data_options.hpp"
-#include "range/data_state.hpp"
 #include "range/evaluate_commit.hpp"
 #include "range/evaluate_read.hpp"
 #include "range/evaluate_record.hpp"
-#include "range/growth.hpp"
+#include "range/leader_floors.hpp"
 #include "range/lock_succession.hpp"
 #include "range/lock_waits.hpp"
 #include "range/merge.hpp"
+#include "range/oracle_timestamps.hpp"
 #include "range/question_round.hpp"
 #include "range/riders.hpp"
 #include "range/row_locks.hpp"
@@ -64,7 +62,7 @@ class DataMachine : public replica::Machine {
   /// Calls nothing of the host: loaded() must follow before anything else.
   DataMachine(replica::MachineHost& host, const DataOptions& options);
 
-  const replica::DataRecord& record() const { return state_.record(); }
+  const replica::DataRecord& record() const { return applier_.record(); }
 
   void apply(LogIndex index, Term term, BytesView command, std::optional<uint64_t> cookie,
              env::WriteBatch& out) override;
@@ -75,8 +73,8 @@ class DataMachine : public replica::Machine {
   bool looks_ahead() const override { return record().ahead_ms > 0; }
   void told(ReplicaId from, const proto::PeerBody& body) override;
   std::optional<proto::PeerBody> bequest(Heir heir) override;
-  Timestamp highest_used() const override;
-  void split_above(Timestamp used) override { split_above_ = used; }
+  Timestamp highest_used() const override { return oracle_.highest_used(); }
+  void split_above(Timestamp used) override { oracle_.split_above(used); }
   void tell(proto::RangeFigures& out) const override;
   uint32_t level_wanted() const override;
   /// Nobody renews promises while it rests, or erases what was aborted, or copies row locks.
@@ -93,13 +91,13 @@ class DataMachine : public replica::Machine {
   void confirmed(uint64_t cookie) override;
   void timestamp(uint64_t cookie, Timestamp ts) override;
   void applied() override;
-  void config_applied(env::WriteBatch& out) override { state_.forget_absent(host_.descriptor(), out); }
+  void config_applied(env::WriteBatch& out) override { applier_.forget_absent(out); }
   void replicas_changed(uint64_t cookie) override;
   void tick() override;
   bool is_collecting() const override;
   bool has_refused_writes() const override { return has_refused_writes_; }
   std::vector<env::TableSpan> spans(const proto::RangeDescriptor& descriptor) const override;
-  uint64_t hash() const override { return state_.record().hash; }
+  uint64_t hash() const override { return applier_.record().hash; }
   Size size() const override { return {record().rows, record().versions, record().bytes}; }
   void prefetch(bool leads) const override;
   size_t cache_bytes() const override;
@@ -138,18 +136,12 @@ class DataMachine : public replica::Machine {
   };
 
   void request(replica::RequestToken from, BytesView body, env::DiskWait disk);
-  std::optional<bool> change_state(const proto::Base& at, const DataCommand& command, env::WriteBatch& out);
-  void read_ahead_in_log();
   void await_disk(TaskId id, Task& task);
   void await_disk(ColdRead read);
   void note_miss(const proto::RangeRequestBody& body);
   ReadLimits read_limits(const proto::ReadRequest& read) const;
 
   void note_applied(const CommandBody& command, bool is_own);
-  void note_growth(const CommandBody& command);
-  void reshape(const CommandBody& done);
-  void remember_writes(const CommandBody& command);
-  void note_decided();
   void share_rest(const proto::ReadRequest& request, proto::ReadReply& reply);
   bool has_reached(const std::optional<proto::ReadIndex>& index) const;
   bool asks_the_past(const proto::RangeRequestBody& body) const;
@@ -167,19 +159,8 @@ class DataMachine : public replica::Machine {
   void go_on_alone();
   Verdict evaluate_ahead(const proto::AheadRequest& request) const;
   void admit(TaskId id, Task& task);
-  bool is_known(const Task& task) const;
   void begin_term(Timestamp fresh);
-  Timestamp highest_possible(Timestamp heard) const;
   void ask_timestamp();
-  void want_timestamp(TaskId cookie);
-  void want_fresh(TaskId id);
-  Timestamp first_floor(Timestamp fresh);
-  bool hears_from_store(const Task& task);
-  bool is_news(Timestamp version) const;
-  bool is_all_past() const;
-  Timestamp newest_told(const Task& task, const proto::RangeReply& reply);
-  Timestamp newest_read(const Task& task, const proto::ReadReply& reply);
-  void reply_when_past(const Task& task, const proto::RangeReply& what);
   void admit_known(const std::vector<TaskId>& waiting, bool asked);
   bool awaits_rows(TaskId id, Task& task);
   void pass_rows(RowLocks::Changes changes, bool committed = false);
@@ -201,7 +182,6 @@ class DataMachine : public replica::Machine {
   std::optional<proto::GiveWay> held_up(const proto::RangeRequestBody& request, const Bytes* existing = nullptr) const;
   std::optional<proto::RangeReply> about_rows(const proto::RangeRequestBody& request);
   void latch(TaskId id, Task& task);
-  void raise_floor(const Task& task);
   void run();
   bool may_defer(TaskId id, const CommandBody& command) const;
   void proceed(TaskId id);
@@ -245,14 +225,9 @@ class DataMachine : public replica::Machine {
 
   replica::MachineHost& host_;
   const DataOptions options_;
-  const regional::Clock* clock_ = nullptr;  // the host's, from loaded() on
-  DataState state_;
-  mvcc::RangeColumns columns_{options_.columns};
-  ChangeTracker changes_;
-  Growth growth_;
+  Applier applier_;
   HeldReadLease held_;
   LockSuccession succession_;
-  env::DiskWait apply_disk_;
   std::vector<ColdRead> cold_reads_;
   Instant cold_until_ = Instant::min();  // scans have short pages until then
 
@@ -271,27 +246,17 @@ class DataMachine : public replica::Machine {
   Sweeper sweeper_;
   env::DiskWait sweeper_disk_;
   std::map<Bytes, Instant> renewed_;          // when a PENDING record was written or renewed last, if that was lately
-  Instant term_began_{};                      // since then, this leader has heard the renewals for all its keys
   proto::Postponements postponed_;            // J3: of the PENDING records here
   Riders riders_;
   Instant contended_until_{};                 // P21: a request has waited for the outcome of an attempt shortly before
-  mvcc::TimestampCache floor_;
-  mvcc::TimestampCache record_floor_;
-  mvcc::RecentWrites recent_;
-  bool floor_known_ = false;  // L2
-  Timestamp last_commit_;     // the highest timestamp of those that this leader has applied (K6)
-  Timestamp heard_;           // the highest timestamp from the oracle
-  Timestamp used_;            // RC6: the highest timestamp of any request, while regional clocks are on
-  Timestamp split_above_;     // RC10; zero: it is not known
-  bool heard_lately_ = false; // somebody needed it since the last tick
+  LeaderFloors floors_;
+  OracleTimestamps oracle_;
   QuestionRound timestamps_;
-  std::map<TaskId, uint64_t> questions_;  // to the oracle, by cookie: their numbers as floor_ has them
   QuestionRound leases_;
 
   GrantedReadLeases given_;
   bool ahead_open_ = false;                // E4: promises are out, and none was taken back
   Share ahead_share_;
-  Timestamp term_floor_;                   // above the commits that `last_commit_` does not know
   Timestamp gateways_until_;               // E5: where leases of gateways end, while `ahead_open_`; zero: they get none
   std::vector<TaskId> awaiting_answers_;   // E2
   Instant changed_{};                      // when something was last to be

@@ -5,6 +5,7 @@
 #include "proto/cached_ranges.hpp"
 #include "range/data_machine.hpp"
 #include "range/refusals.hpp"
+#include "range/reply_delay.hpp"
 #include "range/split.hpp"
 #include "replica/check_request.hpp"
 
@@ -58,7 +59,7 @@ void DataMachine::begin_ahead(Timestamp fresh) {
 
 /// E1, E4. The lease is looked at now that the oracle has given `fresh`, as with what is closed for good (F5).
 void DataMachine::look_ahead(Timestamp fresh, bool leased) {
-  if (floor_known_ && options_.timestamp_slack.count() > 0) heard_ = std::max(heard_, fresh);  // R1
+  oracle_.overhear(fresh);
   given_.pass(fresh);
   go_on_alone();
   const bool calm = leased && is_calm();
@@ -91,15 +92,15 @@ void DataMachine::offer_lease(const proto::ReadRequest& request, proto::ReadRepl
   const bool refers = request.lock == env::LockMode::key_share && request.absent_lock == env::LockMode::none;
   if (request.update_id && !refers) return;
   if (DDB_KEEPS("E5")) given_.begin(gateways_until_);
-  reply.lease = {host_.descriptor().span, std::max(term_floor_, last_commit_), gateways_until_};
+  reply.lease = {host_.descriptor().span, floors_.newest(), gateways_until_};
 }
 
 /// Nothing is under way, nor was a moment ago. Whoever does not know of promises does not keep E3 either, should he lead.
 bool DataMachine::is_calm() const {
-  if (record().ahead_ms == 0 || !floor_known_ || host_.level() < level_of_promises) return false;
+  if (record().ahead_ms == 0 || !floors_.are_known() || host_.level() < level_of_promises) return false;
   if (record().frozen || unsound(host_, record()) || !host_.config_settled() || host_.last() != host_.reached()) return false;
   if (record().may_have_locks()) return false;  // whoever meets one is sent to the leader
-  if (!is_all_past()) return false;
+  if (!is_all_past(oracle_.clock(), floors_, host_.now())) return false;
   const bool changes = std::ranges::any_of(tasks_.all(), [](const auto& one) { return may_change(one.second.request.body); });
   return !(changes && DDB_KEEPS("E2.calm")) && host_.now() - changed_ >= options_.calm_before_promise;
 }
@@ -125,7 +126,7 @@ bool DataMachine::awaits_answers(TaskId id, Task& task) {
     awaiting_answers_.push_back(id);
     return true;
   }
-  floor_.raise_all(given_.floor());
+  floors_.of_keys().raise_all(given_.floor());
   return false;
 }
 

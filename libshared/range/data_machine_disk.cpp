@@ -3,8 +3,6 @@
 #include <utility>
 
 #include "base/rule.hpp"
-#include "codec/archive.hpp"
-#include "mvcc/key.hpp"
 #include "range/data_machine.hpp"
 #include "range/refusals.hpp"
 
@@ -18,46 +16,7 @@ constexpr uint64_t assumed_row_bytes = 1 << 10;
 constexpr uint64_t cold_page_keys_max = 8'192;
 constexpr uint64_t cold_batch_keys_max = 1'024;  // each may cost a read
 
-/// Reads the place of each version that resolving these locks will write.
-void touch_versions(env::State& state, const std::vector<Bytes>& keys, std::optional<Timestamp> commit_ts) {
-  if (!commit_ts) return;
-  for (const Bytes& key : keys) (void)state.get(env::Table::data, mvcc::version_key(mvcc::encode_key(key), *commit_ts));
-}
-
 }  // namespace
-
-/// As DataState::apply(). Nullopt: it has missed, and changed nothing.
-std::optional<bool> DataMachine::change_state(const proto::Base& at, const DataCommand& command, env::WriteBatch& out) {
-  const auto change = [&] { return state_.apply(at, command, host_.descriptor(), host_.state(), out); };
-  const bool reads_rows =
-      !std::holds_alternative<CommitCommand>(command.body) && !std::holds_alternative<AbsorbCommand>(command.body);
-  if ((!reads_rows && command.riders.empty()) || !host_.may_postpone_entry()) return change();
-  DataState before = state_;
-  const bool is_taken = apply_disk_.compute(host_.state(), env::Priority::foreground, [&] {
-    const bool done = change();
-    if (host_.state().misses() > 0) read_ahead_in_log();
-    return done;
-  });
-  if (!apply_disk_.has_missed() || !DDB_KEEPS("OV6.apply")) return is_taken;
-  state_ = std::move(before);
-  out = {};
-  return std::nullopt;
-}
-
-/// A leader reads for many requests at once. A follower that read for one entry at a time would fall behind it.
-void DataMachine::read_ahead_in_log() {
-  const auto touch = [&](const CommandBody& body) {
-    if (const auto* decide = std::get_if<DecideCommand>(&body)) touch_versions(host_.state(), decide->keys, decide->commit_ts);
-    if (const auto* resolve = std::get_if<ResolveCommand>(&body))
-      touch_versions(host_.state(), resolve->keys, resolve->commit_ts);
-  };
-  for (const BytesView bytes : host_.next_commands()) {
-    const auto command = codec::decode<DataCommand>(bytes);
-    if (!command) return;
-    touch(command->body);
-    std::ranges::for_each(command->riders, touch);
-  }
-}
 
 void DataMachine::await_disk(TaskId id, Task& task) {
   task.confirmed = false;
@@ -110,7 +69,7 @@ void DataMachine::fetched() {
 
 void DataMachine::list_disk_waiters(std::vector<replica::RequestToken>& out, bool is_log_slow) const {
   for (const ColdRead& read : cold_reads_) out.push_back(read.from);
-  if (cold_tasks_.empty() && !apply_disk_.is_pending() && !is_log_slow) return;
+  if (cold_tasks_.empty() && !applier_.awaits_disk() && !is_log_slow) return;
   for (const auto& [id, task] : tasks_.all()) {
     if (task.from.connection) out.push_back(task.from);
   }

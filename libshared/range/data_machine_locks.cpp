@@ -72,7 +72,7 @@ bool DataMachine::awaits_rows(TaskId id, Task& task) {
   const auto* read = std::get_if<proto::ReadRequest>(&task.request.body);
   if (task.has_rows || read == nullptr || !read->update_id || !DDB_KEEPS("K5")) return false;
   // K19. The client repeats its request after a pause, so nothing is kept for it here.
-  if (read->keys.size() == 1 && !read->holds_turns && (!floor_known_ || host_.now() - term_began_ < reclaim_time) &&
+  if (read->keys.size() == 1 && !read->holds_turns && (!floors_.are_known() || host_.now() - floors_.term_began() < reclaim_time) &&
       codec::is_database_lock(read->keys.front()))
     return finish(id, redirect(host_)), true;
   const bool waits = read->waits && read->keys.size() == 1;
@@ -115,12 +115,12 @@ bool DataMachine::awaits_rows(TaskId id, Task& task) {
 bool DataMachine::passes_holders(TaskId id, Task& task) {
   const auto* read = std::get_if<proto::ReadRequest>(&task.request.body);
   if (read == nullptr || !read->update_id) return false;
-  for (size_t i = 0; floor_known_ && i < task.modes.size(); ++i) {
+  for (size_t i = 0; floors_.are_known() && i < task.modes.size(); ++i) {
     if (task.modes[i] != env::LockMode::none)
       task.lock_floor = std::max(task.lock_floor, row_locks_.fix_floor(read->keys[i], read->update_id, task.modes[i]));
   }
-  const bool moves = read->sees_holders && !task.fresh && (!floor_known_ || read->read_ts < task.lock_floor);
-  if (moves) want_fresh(id);
+  const bool moves = read->sees_holders && !task.fresh && (!floors_.are_known() || read->read_ts < task.lock_floor);
+  if (moves) oracle_.want_fresh(id, task);
   return moves;
 }
 
@@ -147,8 +147,8 @@ void DataMachine::move_read(TaskId id, Task& task, Timestamp to) {
 /// moved before.
 bool DataMachine::catches_up(TaskId id, Task& task) {
   const auto* read = std::get_if<proto::ReadRequest>(&task.request.body);
-  if (read == nullptr || !may_move(*read) || task.moved_from || last_commit_ <= read->read_ts) return false;
-  move_read(id, task, last_commit_);
+  if (read == nullptr || !may_move(*read) || task.moved_from || floors_.last_commit() <= read->read_ts) return false;
+  move_read(id, task, floors_.last_commit());
   return true;
 }
 
@@ -157,13 +157,13 @@ void DataMachine::tell_move(const Task& task, proto::ReadReply& reply) {
   const auto& read = std::get<proto::ReadRequest>(task.request.body);
   reply.read_ts = read.read_ts;
   const auto is_here = [&](const Bytes& key) { return codec::contains(host_.descriptor().span, key); };
-  if (read.earlier.empty() || !floor_known_ || (!std::ranges::all_of(read.earlier, is_here) && DDB_KEEPS("K16.here"))) return;
+  if (read.earlier.empty() || !floors_.are_known() || (!std::ranges::all_of(read.earlier, is_here) && DDB_KEEPS("K16.here"))) return;
   proto::ValidateRequest validate{
       .attempt = {read.update_id, read.read_ts}, .read_ts = task.moved_from, .at = read.read_ts, .read_spans = {}};
   std::ranges::transform(read.earlier, std::back_inserter(validate.read_spans), env::point_span);
   for (size_t i = 0; i < std::min(read.earlier.size(), read.earlier_cells.size()); ++i)
     validate.read_spans[i].cells = read.earlier_cells[i];
-  const CommitContext context{host_.state(), floor_, record_floor_, recent_, record(), task.fresh, nullptr, &riders_};
+  const CommitContext context = floors_.context(host_.state(), record(), task.fresh, nullptr, riders_);
   const auto is_valid = [&] {
     return std::holds_alternative<proto::Done>(evaluate_validate(context, validate));
   };  // never after a miss
@@ -204,7 +204,7 @@ void DataMachine::pass_rows(RowLocks::Changes changes, bool committed) {
   for (const TaskId id : changes.granted) {
     Task& task = tasks_.at(id);
     task.has_rows = true;
-    if (!committed || task.moved_from) want_fresh(id);
+    if (!committed || task.moved_from) oracle_.want_fresh(id, task);
     else if (!catches_up(id, task)) latch(id, task);
   }
   for (const TaskId id : changes.told) {

@@ -21,15 +21,15 @@ constexpr int locks_evaded_max = 4;
 
 /// F5, F8.
 bool DataMachine::close(Timestamp ts) {
-  if (DDB_KEEPS("F5")) floor_.raise_all(ts);
-  return floor_known_ && !unsound(host_, record()) && !(record().frozen && DDB_KEEPS("F8"));
+  if (DDB_KEEPS("F5")) floors_.of_keys().raise_all(ts);
+  return floors_.are_known() && !unsound(host_, record()) && !(record().frozen && DDB_KEEPS("F8"));
 }
 
 /// F15. The request has waited for the latches of its whole span (R1), so all that may commit there at or below read_ts is applied.
 void DataMachine::share_rest(const proto::ReadRequest& request, proto::ReadReply& reply) {
   if (request.parts == 0 || !reply.rest) return;
   if (batch::is_scan_program(request.select) && reply.cuts.empty()) return;  // X6: it stays with this replica's cache
-  if (DDB_KEEPS("F15.floor")) floor_.raise(*reply.rest, request.read_ts);
+  if (DDB_KEEPS("F15.floor")) floors_.of_keys().raise(*reply.rest, request.read_ts);
   reply.index = proto::ReadIndex{host_.descriptor().id, host_.reached()};
   host_.hurry_followers();
 }
@@ -99,8 +99,8 @@ proto::RangeReply DataMachine::read_past(const proto::RangeRequestBody& body, co
   mvcc::KeySampler* passed = tally_.begin();
   Verdict verdict =
       read.spans.empty()
-          ? evaluate_closed_read(host_.state(), read, record(), read_limits(read), {passed, &recent_, columns_})
-          : evaluate_batch({host_.state(), record(), host_.descriptor().span, read_limits(read), passed, recent_.tombstones()},
+          ? evaluate_closed_read(host_.state(), read, record(), read_limits(read), {passed, &floors_.recent(), applier_.columns()})
+          : evaluate_batch({host_.state(), record(), host_.descriptor().span, read_limits(read), passed, floors_.recent().tombstones()},
                            read);
   if (host_.state().misses() == 0) tally_.end(body, verdict);
   return std::get<proto::RangeReply>(std::move(verdict));

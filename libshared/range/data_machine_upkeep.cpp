@@ -15,8 +15,7 @@ void DataMachine::tick() {
   watch_freeze();
   if (barred(host_, record())) return;
   // R3: so that the next writer of a key that was read as of now need not ask the oracle.
-  const bool stale = std::exchange(heard_lately_, false) && floor_.any_open() && options_.timestamp_slack.count() > 0;
-  if (stale && timestamps_.cookie() == 0) ask_timestamp();
+  if (oracle_.is_stale() && timestamps_.cookie() == 0) ask_timestamp();
   collector_.observe(record(), host_.descriptor().span, host_.allowance(), host_.now());
   if (wants_upkeep()) host_.lease_valid() ? follow_collector() : wake_for_upkeep();
   discard_aborted();
@@ -36,7 +35,7 @@ void DataMachine::tick() {
 void DataMachine::discard_aborted() {
   const auto entries = record().tentatives.all();
   const auto aborted = std::ranges::find(entries, mvcc::Tentative::State::aborted, &mvcc::Tentative::state);
-  if (aborted == entries.end() || upkeep_ != 0 || !floor_known_ || !host_.leads() || barred(host_, record()) || !may_propose_upkeep()) return;
+  if (aborted == entries.end() || upkeep_ != 0 || !floors_.are_known() || !host_.leads() || barred(host_, record()) || !may_propose_upkeep()) return;
   const TaskId id = tasks_.next_id();
   if (host_.propose(encode_command(host_, ResolveCommand{{aborted->attempt.id, aborted->attempt.c0}, std::nullopt, {}}), id)) upkeep_ = id;
 }
@@ -55,7 +54,7 @@ bool DataMachine::postpones_upkeep(const CommandBody& command) const {
 }
 
 bool DataMachine::wants_upkeep() const {
-  if (upkeep_ != 0 || !floor_known_) return false;
+  if (upkeep_ != 0 || !floors_.are_known()) return false;
   if (collector_.sweeping()) return !collector_disk_.is_pending() && collector_.has_its_turn(host_.now()) && may_propose_upkeep();
   const replica::Allowance& allowance = host_.allowance();
   const env::KeySpan& span = host_.descriptor().span;
