@@ -106,10 +106,12 @@ DataMachine::DataMachine(replica::MachineHost& host, const DataOptions& options)
       tally_{host},
       tasks_{options.latched_many},
       row_locks_{options.row_locks},
-      sweeper_{options.sweep},
+      orphans_{host, record(), options.sweep, options.pending_patience},
       floors_{options.recent_writes_max},
       oracle_{host, floors_, options.timestamp_slack},
-      collector_{options.collect} {}
+      promises_{host, record(), floors_},
+      past_{host, options_, applier_, floors_, promises_, pages_, tally_},
+      upkeep_{host, options_, record(), floors_, tasks_} {}
 
 // Every replica
 
@@ -132,7 +134,7 @@ void DataMachine::apply(LogIndex index, Term term, BytesView bytes, std::optiona
   if (applier_.awaits_disk() && host_.may_postpone_entry()) return host_.postpone_entry();
   const auto command = codec::decode<DataCommand>(bytes);
   DDB_ASSERT(command);  // of a kind that this version does not know: to go on would be to diverge
-  if (postpones_upkeep(command->body)) return host_.postpone_entry();
+  if (upkeep_.postpones(command->body)) return host_.postpone_entry();
   if (applier_.awaits_neighbour(*command)) return;
   const auto pending = [&] { return std::ranges::count(record().tentatives.all(), mvcc::Tentative::State::pending, &mvcc::Tentative::state); };
   const auto was_pending = pending();
@@ -149,13 +151,12 @@ void DataMachine::apply(LogIndex index, Term term, BytesView bytes, std::optiona
   }
   if (!cookie) return;
   if (!command->riders.empty()) answer_riders(riders_.take(*cookie), done);
-  if (*cookie == upkeep_) return upkeep_applied(*command);
+  if (upkeep_.awaits(*cookie)) return upkeep_.applied(*command);
   const auto task = tasks_.find(*cookie);
   if (task == tasks_.end()) return;
   // D2: the range has split since; nothing was done.
   if (!done) return finish(task->first, redirect_for(host_, task->second.request));
-  if (const auto* prepare = std::get_if<PrepareCommand>(&command->body); prepare != nullptr && prepare->record == proto::RecordKind::pending)
-    renewed_[transaction_key(prepare->anchor, prepare->attempt.id)] = host_.now();
+  if (const auto* prepare = std::get_if<PrepareCommand>(&command->body)) orphans_.note_prepared(*prepare);
   proto::RangeReply told = reply_to(task->second.request.body, command->body, host_.descriptor());
   if (auto* prepared = std::get_if<proto::PrepareReply>(&told); prepared != nullptr && takes_riders()) {
     prepared->takes_riders = true;
@@ -194,6 +195,31 @@ void DataMachine::replicas_changed(uint64_t cookie) {
   if (task != tasks_.end()) answer(cookie, task->second, proto::ChangeReplicasReply{host_.descriptor()});
 }
 
+void DataMachine::told(ReplicaId from, const proto::PeerBody& body) {
+  if (const auto* promise = std::get_if<proto::Ahead>(&body)) {
+    past_.hear(*promise);
+  } else if (const auto* asked = std::get_if<proto::TakeBack>(&body)) {
+    past_.give_back(from, *asked);
+  } else if (const auto* answer = std::get_if<proto::TakenBack>(&body); answer != nullptr && host_.leads()) {
+    promises_.answered(from, *answer);
+    go_on_alone();
+  } else if (const auto* table = std::get_if<proto::LockTable>(&body)) {
+    hear_of_locks(from, *table);
+  }
+}
+
+/// A leader that has never heard of promises would write below them (E3).
+uint32_t DataMachine::level_wanted() const {
+  return std::max({record().ahead_ms > 0 ? level_of_promises : 0,
+                   record().tentatives.all().empty() ? 0 : replica::level_of_tentatives,
+                   replica::level_wanted(host_.descriptor().span)});
+}
+
+void DataMachine::tell(proto::RangeFigures& out) const {
+  out.ahead_ms = record().ahead_ms;
+  out.ahead_per_1000 = promises_.per_1000();
+}
+
 // The leader
 
 void DataMachine::prefetch(bool leads) const { leads ? prefetch_memory(this, sizeof *this) : applier_.prefetch(); }
@@ -226,18 +252,53 @@ void DataMachine::lost_leadership() {
   committed_.clear();
   row_locks_.clear();
   unlocked_.clear();
-  sweeper_.reset();
-  renewed_.clear();
+  orphans_.end_term();
   riders_ = {};
   floors_.end_term(options_.recent_writes_max);
   timestamps_ = {};
   oracle_.forget_questions();
   leases_ = {};
-  given_.forget();
-  awaiting_answers_.clear();
-  ahead_open_ = false;
-  upkeep_ = 0;
-  collector_.reset();
+  promises_.end_term();
+  upkeep_.end_term();
+}
+
+void DataMachine::tick() {
+  if (!host_.leads()) return;
+  orphans_.watch_freeze();
+  if (barred(host_, record())) return;
+  // R3: so that the next writer of a key that was read as of now need not ask the oracle.
+  if (oracle_.is_stale() && timestamps_.cookie() == 0) ask_timestamp();
+  upkeep_.tick();
+  if (riders_.is_due(host_.now()) && flush_riders()) host_.defer();
+  orphans_.watch_transactions();
+  std::vector<TaskId> waiters;
+  lock_waits_.expire(host_.now(), waiters);
+  relatch(waiters, true);
+  if (!row_locks_.empty()) pass_rows(row_locks_.expire(host_.now()));
+  if (options_.row_locks.copies) copy_locks();
+  run();
+}
+
+/// F5, F8.
+bool DataMachine::close(Timestamp ts) {
+  if (DDB_KEEPS("F5")) floors_.of_keys().raise_all(ts);
+  return floors_.are_known() && !unsound(host_, record()) && !(record().frozen && DDB_KEEPS("F8"));
+}
+
+/// E1, E4. The lease is looked at now that the oracle has given `fresh`, as with what is closed for good (F5).
+void DataMachine::look_ahead(Timestamp fresh, bool leased) {
+  oracle_.overhear(fresh);
+  promises_.pass(fresh);
+  go_on_alone();
+  promises_.renew(fresh, leased && promises_.is_calm(tasks_, oracle_.clock(), options_.calm_before_promise));
+}
+
+/// E2: writes go on once nobody else tells the present any more.
+void DataMachine::go_on_alone() {
+  const std::vector<TaskId> released = promises_.take_released();
+  if (released.empty()) return;
+  for (const TaskId id : released) tasks_.make_ready(id);
+  run();
 }
 
 void DataMachine::request(replica::RequestToken from, BytesView body) { request(from, body, {}); }
@@ -245,9 +306,9 @@ void DataMachine::request(replica::RequestToken from, BytesView body) { request(
 /// `disk`: of earlier attempts to answer it as a read of the past.
 void DataMachine::request(replica::RequestToken from, BytesView body, env::DiskWait disk) {
   auto request = codec::decode<proto::RangeRequest>(body);
-  if (request && asks_the_past(request->body)) {
-    const auto told = read_closed(*request, disk);
-    if (!told) return cold_reads_.size() < options_.requests_max ? await_disk({from, Bytes{body}, std::move(disk)}) : send_reply(host_, from, overloaded());
+  if (request && past_.asks_the_past(request->body)) {
+    const auto told = past_.read_closed(*request, disk);
+    if (!told) return past_.await_disk(from, body, std::move(disk)) ? void() : send_reply(host_, from, overloaded());
     const auto* behind = std::get_if<proto::Behind>(&*told);
     if (!host_.leads() || behind == nullptr) return send_reply(host_, from, *told);
     auto& read = std::get<proto::ReadRequest>(request->body);
@@ -255,7 +316,7 @@ void DataMachine::request(replica::RequestToken from, BytesView body, env::DiskW
   }
   if (!host_.leads()) {
     const auto* validate = request ? std::get_if<proto::ValidateRequest>(&request->body) : nullptr;
-    return send_reply(host_, from, validate != nullptr && validate->anywhere ? validate_ahead(*request) : redirect(host_));
+    return send_reply(host_, from, validate != nullptr && validate->anywhere ? past_.validate_ahead(*request) : redirect(host_));
   }
   if (!request) return send_reply(host_, from, request.error());
   if (is_barred(host_, record(), request->body)) return send_reply(host_, from, *barred(host_, record()));
@@ -282,7 +343,7 @@ void DataMachine::request(replica::RequestToken from, BytesView body, env::DiskW
     read->read_ts = std::max({read->read_ts, floors_.last_commit(), oracle_.heard()});  // P20
   const TaskId id = tasks_.next_id();
   Task& task = tasks_.add(id, from, std::move(*request), body.size());
-  prepare_change(task.request.body);
+  promises_.prepare_change(task.request.body);
   admit(id, task);
   run();
 }
@@ -303,7 +364,7 @@ void DataMachine::timestamp(uint64_t cookie, Timestamp ts) {
   oracle_.answered(cookie, ts);
   if (!floors_.are_known()) {
     begin_term(oracle_.first_floor(ts));
-    begin_ahead(ts);
+    promises_.begin_term(ts);
   }
   if (cookie == timestamps_.cookie()) {
     admit_known(timestamps_.end(), true);
@@ -364,8 +425,7 @@ void DataMachine::applied() {
   for (const Bytes& key : std::exchange(unlocked_, {})) lock_waits_.opened(key, waiters);
   if (std::exchange(all_unlocked_, false)) lock_waits_.expire(Instant::max(), waiters);
   relatch(waiters, false);
-  discard_aborted();
-  hurry_collection();
+  upkeep_.go_on();
   if (std::exchange(split_lately_, false)) {
     for (const TaskId id : shrink_rows()) finish(id, redirect_for(host_, tasks_.at(id).request));
   }
@@ -378,14 +438,14 @@ void DataMachine::run() {
 
 /// Goes on with a request that has its latches.
 void DataMachine::proceed(TaskId id) {
-  if (id == upkeep_) return propose_threshold();
+  if (upkeep_.awaits(id)) return upkeep_.propose_threshold();
   const auto found = tasks_.find(id);
   DDB_ASSERT(found != tasks_.end());
   Task& task = found->second;
   if (!task.confirmed && !host_.lease_valid()) return await_lease(id);
   if (task.answer) return finish(id, *task.answer);
   if (!is_routed(host_, task.request)) return finish(id, redirect_for(host_, task.request));  // the range has split meanwhile
-  if (awaits_answers(id, task)) return;
+  if (promises_.awaits_answers(id, task)) return;
   evaluate(id, task);
 }
 
@@ -402,7 +462,10 @@ void DataMachine::ask_lease() {
 }
 
 void DataMachine::confirmed(uint64_t cookie) {
-  if (cookie == upkeep_) return upkeep_confirmed();
+  if (upkeep_.awaits(cookie)) {
+    upkeep_.confirmed();
+    return run();
+  }
   if (cookie != leases_.cookie()) return;
   for (const TaskId id : leases_.end()) {
     tasks_.at(id).confirmed = true;
@@ -441,12 +504,12 @@ void DataMachine::evaluate(TaskId id, Task& task) {
   if (auto* reply = std::get_if<proto::RangeReply>(&verdict)) {
     if (auto* read = std::get_if<proto::ReadReply>(reply)) {
       if (!floors_.are_known() && oracle_.is_news(read->read_ts)) return timestamps_.join(id);
-      offer_lease(std::get<proto::ReadRequest>(task.request.body), *read);
+      promises_.offer_lease(std::get<proto::ReadRequest>(task.request.body), *read);
       read->busy = task.busy;
       if (task.lock_floor > std::get<proto::ReadRequest>(task.request.body).read_ts) read->lock_floor = task.lock_floor;
       read->is_newest |= std::get<proto::ReadRequest>(task.request.body).wants_newest;
       if (task.moved_from) tell_move(task, *read);
-      share_rest(std::get<proto::ReadRequest>(task.request.body), *read);
+      past_.share_rest(std::get<proto::ReadRequest>(task.request.body), *read);
     }
     const auto* error = std::get_if<Error>(reply);
     auto way = error != nullptr && error->code == Code::exists ? held_up(task.request.body, &error->detail) : std::nullopt;  // it may not for long
@@ -454,7 +517,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
     if (auto unproven = std::holds_alternative<proto::Done>(*reply) ? prove_locks(task.request.body, nullptr) : std::nullopt)
       return answer(id, task, *std::move(unproven));
     if (const auto* locked = std::get_if<proto::Locked>(reply); locked && !task.waited && DDB_KEEPS("K1.wait")) return await_lock(id, task, *locked);
-    if (std::holds_alternative<proto::PrepareReply>(*reply)) note_renewal(task.request.body);
+    if (std::holds_alternative<proto::PrepareReply>(*reply)) orphans_.note_renewal(std::get<proto::PrepareRequest>(task.request.body));
     return answer(id, task, std::move(*reply));
   }
   if (DDB_KEEPS("P8.lease")) task.confirmed = false;  // what comes next takes its time
@@ -480,7 +543,9 @@ Verdict DataMachine::verdict_of(const Task& task, mvcc::KeySampler* passed) {
                  },
                  [&](const proto::ValidateRequest& r) -> Verdict { return r.wants_bound ? evaluate_bound(context, r) : evaluate_validate(context, r); },
                  [&](const proto::DecideRequest& r) { return evaluate_decide(context, r, host_.level()); },
-                 [&](const proto::RecoverRequest& r) { return evaluate_recover(context, r, is_abandoned(r), postponed_.of(r.attempt)); },
+                 [&](const proto::RecoverRequest& r) {
+                   return evaluate_recover(context, r, orphans_.is_abandoned(r, floors_.term_began()), orphans_.postponement_of(r.attempt));
+                 },
                  [&](const proto::QueryLocksRequest& r) -> Verdict { return evaluate_query(context, r); },
                  [&](const proto::FindLocksRequest& r) -> Verdict { return evaluate_find_locks(context, r); },
                  [&](const proto::ResolveRequest& r) {
@@ -489,13 +554,13 @@ Verdict DataMachine::verdict_of(const Task& task, mvcc::KeySampler* passed) {
                  },
                  [&](const proto::SplitRequest& r) { return evaluate_split(host_, record(), r); },
                  [&](const proto::MergeRequest& r) { return evaluate_merge(host_, record(), r, task.fresh); },
-                 [&](const proto::AheadRequest& r) { return evaluate_ahead(r); },
+                 [&](const proto::AheadRequest& r) { return evaluate_ahead(host_, record(), r); },
                  [&](const auto&) -> Verdict { return proto::RangeReply{proto::Done{}}; }},
       task.request.body);
 }
 
 Verdict DataMachine::verdict_of_read(const CommitContext& context, const proto::ReadRequest& read, mvcc::KeySampler* passed) {
-  const ReadLimits limits = read_limits(read);
+  const ReadLimits limits = pages_.of(read, options_.read, record(), host_.now());
   Verdict verdict =
       read.spans.empty()
           ? evaluate_read(host_.state(), read, record(), limits, context.fresh, floors_.of_keys(), {passed, &floors_.recent(), applier_.columns(), &riders_})
@@ -555,6 +620,36 @@ void DataMachine::hand_over(TaskId id, Task& task, const proto::LeadRequest& req
   answer(id, task, done ? proto::RangeReply{proto::Done{}} : proto::RangeReply{done.error()});
 }
 
+void DataMachine::await_disk(TaskId id, Task& task) {
+  task.confirmed = false;
+  if (task.progress == nullptr) task.progress = std::make_unique<CommitProgress>();
+  if (std::exchange(task.progress->has_advanced, false)) task.disk.note_progress();
+  pages_.note_miss(task.request.body, host_.now());
+  cold_tasks_.push_back(id);
+  host_.await_fetch();
+}
+
+void DataMachine::fetched() {
+  for (const TaskId id : std::exchange(cold_tasks_, {})) {
+    Task& task = tasks_.at(id);
+    if (task.disk.is_pending()) cold_tasks_.push_back(id);
+    else if (task.latched || !DDB_KEEPS("OV6.latch")) tasks_.make_ready(id);
+    else latch(id, task);  // R1: a read holds nothing, so a commit below it may be under way by now
+  }
+  run();
+  past_.fetched([this](replica::RequestToken from, BytesView body, env::DiskWait disk) { request(from, body, std::move(disk)); });
+  upkeep_.fetched();
+  if (!cold_tasks_.empty() || past_.any_waiting() || upkeep_.awaits_disk()) host_.await_fetch();
+}
+
+void DataMachine::list_disk_waiters(std::vector<replica::RequestToken>& out, bool is_log_slow) const {
+  past_.list_waiting(out);
+  if (cold_tasks_.empty() && !applier_.awaits_disk() && !is_log_slow) return;
+  for (const auto& [id, task] : tasks_.all()) {
+    if (task.from.connection) out.push_back(task.from);
+  }
+}
+
 /// K1: bounded, and without latches. The older one finds out soon, so of two that wait for each other one yields.
 void DataMachine::await_lock(TaskId id, Task& task, const proto::Locked& locked) {
   tasks_.unlatch(id, task);
@@ -584,31 +679,6 @@ void DataMachine::relatch(const std::vector<TaskId>& waiters, bool waited) {
     task.waited = waited;
     latch(id, task);
   }
-}
-
-/// V4. By this leader's clock: none is in the record (A4).
-bool DataMachine::is_abandoned(const proto::RecoverRequest& request) const {
-  const auto renewed = renewed_.find(transaction_key(request.anchor, request.attempt.id));
-  const Instant since = renewed == renewed_.end() ? floors_.term_began() : std::max(renewed->second, floors_.term_began());
-  return host_.now() - since >= options_.pending_patience;
-}
-
-/// V4: a prepare at the anchor that was asked for before is its coordinator's way to say that it is at work.
-void DataMachine::note_renewal(const proto::RangeRequestBody& body) {
-  const auto& prepare = std::get<proto::PrepareRequest>(body);
-  postponed_.note(prepare.attempt, prepare.min_commit_ts);
-  if (prepare.record == proto::RecordKind::none || !DDB_KEEPS("V4.renew")) return;
-  renewed_[transaction_key(prepare.anchor, prepare.attempt.id)] = host_.now();
-  sweeper_.renewed(prepare.attempt, host_.now());
-}
-
-/// V4. Needs no lease: what it finds is only asked about.
-void DataMachine::sweep() {
-  if (!record().may_have_locks() && record().records == 0) return;
-  // What a piece has found before a miss is true, and the sweeper repeats that piece.
-  (void)sweeper_disk_.attempt(host_.state(), env::Priority::background, [&] {
-    for (auto& locked : sweeper_.next(host_.state(), host_.descriptor().span, record().tentatives, host_.now())) host_.orphaned(std::move(locked));
-  });
 }
 
 bool DataMachine::takes_riders() const { return options_.rider_patience > Duration{} && host_.level() >= level_of_riders; }
@@ -677,15 +747,6 @@ void DataMachine::finish(TaskId id, const proto::RangeReply& what) {
 void DataMachine::begin_anew() {
   lost_leadership();
   became_leader();
-}
-
-void DataMachine::watch_freeze() {
-  const auto& frozen = record().frozen;
-  if (!frozen || !frozen_since_) frozen_since_ = frozen ? std::optional{host_.now()} : std::nullopt;
-  if (!frozen || host_.now() - *frozen_since_ < options_.pending_patience || !DDB_KEEPS("M3.alone")) return;
-  const proto::RangeDescriptor& range = host_.descriptor();
-  host_.orphaned({{{}, Timestamp{range.id.value}}, frozen->by.left_key, {range.span.start}});
-  frozen_since_ = host_.now();
 }
 
 void DataMachine::begin_check(Timestamp now) {

@@ -17,23 +17,20 @@
 //   latched  nothing that it must see is on its way (R1)
 //   leased   this replica leads for certain: by lease, or else by asking a quorum once for all who wait (L1)
 //
-// A request whose rows are not in memory is evaluated again once they are; a write keeps its latches (OV6, data_machine_disk.cpp).
+// A request whose rows are not in memory is evaluated again once they are; a write keeps its latches (OV6).
 //
 // With regional clocks, an answer then waits until what it tells of is past (RC4, reply_delay.hpp).
 //
-// None of this is for what is closed: that any replica can answer at once (F13, data_machine_past.cpp).
+// None of this is for what is closed: that any replica can answer at once (F13, past_reads.hpp).
 //
 // Losing leadership fails everyone, with a redirect: in doubt for those who had proposed.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <vector>
 
 #include "env/disk_wait.hpp"
-#include "proto/postponed.hpp"
 #include "range/applier.hpp"
-#include "range/read_leases.hpp"
 #include "range/collector.hpp"
 #include "range/data_options.hpp"
 #include "range/evaluate_commit.hpp"
@@ -44,11 +41,15 @@
 #include "range/lock_waits.hpp"
 #include "range/merge.hpp"
 #include "range/oracle_timestamps.hpp"
+#include "range/orphan_watch.hpp"
+#include "range/page_limits.hpp"
+#include "range/past_reads.hpp"
 #include "range/question_round.hpp"
+#include "range/range_upkeep.hpp"
+#include "range/read_promises.hpp"
 #include "range/riders.hpp"
 #include "range/row_locks.hpp"
 #include "range/split.hpp"
-#include "range/sweeper.hpp"
 #include "range/tally.hpp"
 #include "range/task.hpp"
 #include "range/task_table.hpp"
@@ -67,7 +68,7 @@ class DataMachine : public replica::Machine {
   void apply(LogIndex index, Term term, BytesView command, std::optional<uint64_t> cookie,
              env::WriteBatch& out) override;
   void request(replica::RequestToken from, BytesView body) override;
-  bool answer_at_rest(replica::RequestToken from, BytesView body) override;
+  bool answer_at_rest(replica::RequestToken from, BytesView body) override { return past_.answer_at_rest(from, body); }
   bool close(Timestamp ts) override;
   void look_ahead(Timestamp fresh, bool leased) override;
   bool looks_ahead() const override { return record().ahead_ms > 0; }
@@ -80,7 +81,7 @@ class DataMachine : public replica::Machine {
   /// Nobody renews promises while it rests, or erases what was aborted, or copies row locks.
   bool busy() const override {
     if (options_.row_locks.copies && (!row_locks_.empty() || succession_.has_copy())) return true;
-    return !tasks_.empty() || !cold_reads_.empty() || record().ahead_ms > 0 || record().tentatives.any(mvcc::Tentative::State::aborted);
+    return !tasks_.empty() || past_.any_waiting() || record().ahead_ms > 0 || record().tentatives.any(mvcc::Tentative::State::aborted);
   }
   void fetched() override;
   void list_disk_waiters(std::vector<replica::RequestToken>& out, bool is_log_slow) const override;
@@ -94,7 +95,7 @@ class DataMachine : public replica::Machine {
   void config_applied(env::WriteBatch& out) override { applier_.forget_absent(out); }
   void replicas_changed(uint64_t cookie) override;
   void tick() override;
-  bool is_collecting() const override;
+  bool is_collecting() const override { return upkeep_.is_collecting(); }
   bool has_refused_writes() const override { return has_refused_writes_; }
   std::vector<env::TableSpan> spans(const proto::RangeDescriptor& descriptor) const override;
   uint64_t hash() const override { return applier_.record().hash; }
@@ -118,46 +119,11 @@ class DataMachine : public replica::Machine {
   void loaded() override;
 
  private:
-  /// A read of the past that waits for the disk, on any replica.
-  struct ColdRead {
-    replica::RequestToken from;
-    Bytes body;
-    env::DiskWait disk;
-  };
-
-  /// How much of the time something held, lately.
-  struct Share {
-    void note(bool yes, Instant now);
-    uint32_t per_1000() const { return all > Duration{} ? static_cast<uint32_t>(1000 * of / all) : 0; }
-
-    Instant last{};
-    Duration all{};
-    Duration of{};
-  };
-
   void request(replica::RequestToken from, BytesView body, env::DiskWait disk);
   void await_disk(TaskId id, Task& task);
-  void await_disk(ColdRead read);
-  void note_miss(const proto::RangeRequestBody& body);
-  ReadLimits read_limits(const proto::ReadRequest& read) const;
 
   void note_applied(const CommandBody& command, bool is_own);
-  void share_rest(const proto::ReadRequest& request, proto::ReadReply& reply);
-  bool has_reached(const std::optional<proto::ReadIndex>& index) const;
-  bool asks_the_past(const proto::RangeRequestBody& body) const;
-  std::optional<proto::RangeReply> read_closed(const proto::RangeRequest& request, env::DiskWait& disk);
-  proto::RangeReply read_past(const proto::RangeRequestBody& body, const proto::ReadRequest& read);
-  proto::RangeReply read_newest(const proto::RangeRequestBody& body, Timestamp closed);
-  proto::RangeReply validate_ahead(const proto::RangeRequest& request);
-  Timestamp promised() const;
-  void begin_ahead(Timestamp fresh);
-  bool is_calm() const;
-  void offer_lease(const proto::ReadRequest& request, proto::ReadReply& reply);
-  void prepare_change(const proto::RangeRequestBody& body);
-  bool awaits_answers(TaskId id, Task& task);
-  void ask_back();
   void go_on_alone();
-  Verdict evaluate_ahead(const proto::AheadRequest& request) const;
   void admit(TaskId id, Task& task);
   void begin_term(Timestamp fresh);
   void ask_timestamp();
@@ -198,9 +164,6 @@ class DataMachine : public replica::Machine {
   void await_lock(TaskId id, Task& task, const proto::Locked& locked);
   void hasten(const proto::Locked& locked);
   void relatch(const std::vector<TaskId>& waiters, bool waited);
-  bool is_abandoned(const proto::RecoverRequest& request) const;
-  void note_renewal(const proto::RangeRequestBody& body);
-  void sweep();
   bool takes_riders() const;
   void hold_rider(TaskId id, Task& task, CommandBody command);
   Result<LogIndex> propose_with_riders(TaskId cookie, CommandBody command);
@@ -208,28 +171,12 @@ class DataMachine : public replica::Machine {
   void answer_riders(const std::vector<Riders::Rider>& riders, bool are_applied);
   void finish(TaskId id, const proto::RangeReply& what);
   void begin_anew();
-  void watch_freeze();
-
-
-  void discard_aborted();
-  bool may_propose_upkeep() const;
-  bool postpones_upkeep(const CommandBody& command) const;
-  bool wants_upkeep() const;
-  void hurry_collection();
-  void follow_collector();
-  void wake_for_upkeep();
-  void upkeep_confirmed();
-  void begin_threshold();
-  void propose_threshold();
-  void upkeep_applied(const DataCommand& command);
 
   replica::MachineHost& host_;
   const DataOptions options_;
   Applier applier_;
-  HeldReadLease held_;
   LockSuccession succession_;
-  std::vector<ColdRead> cold_reads_;
-  Instant cold_until_ = Instant::min();  // scans have short pages until then
+  PageLimits pages_;
 
   // All below is the leader's.
   Tally tally_;
@@ -243,10 +190,7 @@ class DataMachine : public replica::Machine {
   bool split_lately_ = false;                 // since the last applied()
   std::vector<Bytes> unlocked_;               // keys whose locks went since the last applied()
   bool all_unlocked_ = false;                 // or any key's may have
-  Sweeper sweeper_;
-  env::DiskWait sweeper_disk_;
-  std::map<Bytes, Instant> renewed_;          // when a PENDING record was written or renewed last, if that was lately
-  proto::Postponements postponed_;            // J3: of the PENDING records here
+  OrphanWatch orphans_;
   Riders riders_;
   Instant contended_until_{};                 // P21: a request has waited for the outcome of an attempt shortly before
   LeaderFloors floors_;
@@ -254,22 +198,13 @@ class DataMachine : public replica::Machine {
   QuestionRound timestamps_;
   QuestionRound leases_;
 
-  GrantedReadLeases given_;
-  bool ahead_open_ = false;                // E4: promises are out, and none was taken back
-  Share ahead_share_;
-  Timestamp gateways_until_;               // E5: where leases of gateways end, while `ahead_open_`; zero: they get none
-  std::vector<TaskId> awaiting_answers_;   // E2
-  Instant changed_{};                      // when something was last to be
-  Instant next_promise_{};
-  Instant asked_back_{};
+  ReadPromises promises_;
+  PastReads past_;
 
   bool met_damage_ = false;
-  std::optional<Instant> frozen_since_;  // as far as this leader knows
 
-  Collector collector_;
-  env::DiskWait collector_disk_;
+  RangeUpkeep upkeep_;
   bool has_refused_writes_ = false;
-  TaskId upkeep_ = 0;    // what the collector, or discard_aborted(), is waiting for
 };
 
 }  // namespace ddb::range

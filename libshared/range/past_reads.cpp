@@ -1,10 +1,16 @@
-// Reads of what is closed: any replica answers them at once, by its own state (F13, F14, F15).
+#include "range/past_reads.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <variant>
+
 #include "base/rule.hpp"
 #include "batch/scan_program.hpp"
 #include "codec/archive.hpp"
 #include "proto/request_kinds.hpp"
-#include "range/data_machine.hpp"
 #include "range/evaluate_batch.hpp"
+#include "range/evaluate_commit.hpp"
+#include "range/evaluate_read.hpp"
 #include "range/outgoing.hpp"
 #include "range/refusals.hpp"
 #include "replica/check_request.hpp"
@@ -19,14 +25,14 @@ constexpr int locks_evaded_max = 4;
 
 }  // namespace
 
-/// F5, F8.
-bool DataMachine::close(Timestamp ts) {
-  if (DDB_KEEPS("F5")) floors_.of_keys().raise_all(ts);
-  return floors_.are_known() && !unsound(host_, record()) && !(record().frozen && DDB_KEEPS("F8"));
+/// Up to where this replica tells the present; zero: only the leader does. A leader has floors for that, and needs no promise.
+Timestamp PastReads::promised() const {
+  const Timestamp ts = host_.leads() ? Timestamp{} : held_.at(host_.reached());
+  return ts && !DDB_KEEPS("E1") ? Timestamp{UINT64_MAX} : ts;
 }
 
-/// F15. The request has waited for the latches of its whole span (R1), so all that may commit there at or below read_ts is applied.
-void DataMachine::share_rest(const proto::ReadRequest& request, proto::ReadReply& reply) {
+/// The request has waited for the latches of its whole span (R1), so all that may commit there at or below read_ts is applied.
+void PastReads::share_rest(const proto::ReadRequest& request, proto::ReadReply& reply) {
   if (request.parts == 0 || !reply.rest) return;
   if (batch::is_scan_program(request.select) && reply.cuts.empty()) return;  // X6: it stays with this replica's cache
   if (DDB_KEEPS("F15.floor")) floors_.of_keys().raise(*reply.rest, request.read_ts);
@@ -34,21 +40,19 @@ void DataMachine::share_rest(const proto::ReadRequest& request, proto::ReadReply
   host_.hurry_followers();
 }
 
-bool DataMachine::has_reached(const std::optional<proto::ReadIndex>& index) const {
+bool PastReads::has_reached(const std::optional<proto::ReadIndex>& index) const {
   if (!index || (index->range != host_.descriptor().id && DDB_KEEPS("F15.range"))) return false;
   return host_.reached() >= index->index || !DDB_KEEPS("F15");
 }
 
-/// Whether it can be answered by what is closed here: at the leader any read can.
-bool DataMachine::asks_the_past(const proto::RangeRequestBody& body) const {
+bool PastReads::asks_the_past(const proto::RangeRequestBody& body) const {
   const auto* read = std::get_if<proto::ReadRequest>(&body);
   return read != nullptr && read->read_ts && !read->update_id && !read->wants_newest && !read->wants_current &&
          (read->anywhere || host_.leads());
 }
 
-/// Behind: not here, or not yet. Else it is what any leader would say, now or later. A frozen range can tell its past as well: whoever
-/// takes it in commits above that (M2). Nullopt: it waits for `disk`.
-std::optional<proto::RangeReply> DataMachine::read_closed(const proto::RangeRequest& request, env::DiskWait& disk) {
+/// A frozen range can tell its past as well: whoever takes it in commits above that (M2).
+std::optional<proto::RangeReply> PastReads::read_closed(const proto::RangeRequest& request, env::DiskWait& disk) {
   using Why = proto::Behind::Why;
   const auto& read = std::get<proto::ReadRequest>(request.body);
   const auto closed = host_.closed();
@@ -62,9 +66,9 @@ std::optional<proto::RangeReply> DataMachine::read_closed(const proto::RangeRequ
   proto::RangeReply reply = disk.compute(host_.state(), env::Priority::foreground, [&] {
     return read.newest ? read_newest(request.body, *closed) : read_past(request.body, read);
   });
-  if (disk.has_missed() && DDB_KEEPS("OV6.past")) return note_miss(request.body), std::nullopt;
+  if (disk.has_missed() && DDB_KEEPS("OV6.past")) return pages_.note_miss(request.body, host_.now()), std::nullopt;
   if (auto* done = std::get_if<proto::ReadReply>(&reply)) {
-    offer_lease(read, *done);
+    promises_.offer_lease(read, *done);
     done->ahead |= ahead > *closed;
   }
   if (std::holds_alternative<proto::Locked>(reply)) return proto::Behind{Why::locked, *closed};
@@ -74,8 +78,8 @@ std::optional<proto::RangeReply> DataMachine::read_closed(const proto::RangeRequ
   return reply;
 }
 
-/// E1: P4, by what is promised here. There is nothing that the floor of a mere replica would have to keep from committing.
-proto::RangeReply DataMachine::validate_ahead(const proto::RangeRequest& request) {
+/// There is nothing that the floor of a mere replica would have to keep from committing.
+proto::RangeReply PastReads::validate_ahead(const proto::RangeRequest& request) {
   using Why = proto::Behind::Why;
   const auto& validate = std::get<proto::ValidateRequest>(request.body);
   const auto closed = host_.closed();
@@ -94,20 +98,22 @@ proto::RangeReply DataMachine::validate_ahead(const proto::RangeRequest& request
   return reply;
 }
 
-proto::RangeReply DataMachine::read_past(const proto::RangeRequestBody& body, const proto::ReadRequest& read) {
+proto::RangeReply PastReads::read_past(const proto::RangeRequestBody& body, const proto::ReadRequest& read) {
   const auto scope = proto::range_crash_scope(body, host_.descriptor().id);
   mvcc::KeySampler* passed = tally_.begin();
   Verdict verdict =
       read.spans.empty()
-          ? evaluate_closed_read(host_.state(), read, record(), read_limits(read), {passed, &floors_.recent(), applier_.columns()})
-          : evaluate_batch({host_.state(), record(), host_.descriptor().span, read_limits(read), passed, floors_.recent().tombstones()},
+          ? evaluate_closed_read(host_.state(), read, record(), pages_.of(read, options_.read, record(), host_.now()),
+                                 {passed, &floors_.recent(), applier_.columns()})
+          : evaluate_batch({host_.state(), record(), host_.descriptor().span,
+                            pages_.of(read, options_.read, record(), host_.now()), passed, floors_.recent().tombstones()},
                            read);
   if (host_.state().misses() == 0) tally_.end(body, verdict);
   return std::get<proto::RangeReply>(std::move(verdict));
 }
 
 /// X2: below locks that may yet commit, as long as that is late enough.
-proto::RangeReply DataMachine::read_newest(const proto::RangeRequestBody& body, Timestamp closed) {
+proto::RangeReply PastReads::read_newest(const proto::RangeRequestBody& body, Timestamp closed) {
   proto::ReadRequest read = std::get<proto::ReadRequest>(body);
   const Timestamp least =
       std::exchange(read.read_ts, std::max(read.read_ts, Timestamp{closed.value - std::min(closed.value, newest_margin)}));
@@ -120,7 +126,7 @@ proto::RangeReply DataMachine::read_newest(const proto::RangeRequestBody& body, 
   }
 }
 
-bool DataMachine::answer_at_rest(replica::RequestToken from, BytesView body) {
+bool PastReads::answer_at_rest(replica::RequestToken from, BytesView body) {
   const auto request = codec::decode<proto::RangeRequest>(body);
   if (!request || !asks_the_past(request->body)) return false;
   env::DiskWait disk;
@@ -128,6 +134,17 @@ bool DataMachine::answer_at_rest(replica::RequestToken from, BytesView body) {
   if (!told || !std::holds_alternative<proto::ReadReply>(*told)) return false;
   send_reply(host_, from, *told);
   return true;
+}
+
+bool PastReads::await_disk(replica::RequestToken from, BytesView body, env::DiskWait disk) {
+  if (cold_reads_.size() >= options_.requests_max) return false;
+  cold_reads_.push_back({from, Bytes{body}, std::move(disk)});
+  host_.await_fetch();
+  return true;
+}
+
+void PastReads::list_waiting(std::vector<replica::RequestToken>& out) const {
+  for (const ColdRead& read : cold_reads_) out.push_back(read.from);
 }
 
 }  // namespace ddb::range
