@@ -1,4 +1,5 @@
-// The applier changes a replica's state by the commands of its log, and keeps up to date what the replica derives from that state.
+// The applier changes a replica's state by the commands of its log, and keeps up to date what the replica derives from that
+// state.
 //
 // It runs on every replica. A command whose rows are not in memory changes nothing, and is applied again once they are (OV6).
 #pragma once

@@ -1,23 +1,31 @@
 #include "range/data_machine.hpp"
 
 #include <algorithm>
+#include <memory>
+#include <string>
 #include <utility>
+#include <variant>
 
 #include "base/assert.hpp"
 #include "base/overloaded.hpp"
 #include "base/prefetch.hpp"
 #include "base/rule.hpp"
 #include "codec/archive.hpp"
-#include "codec/group_key.hpp"
 #include "env/span.hpp"
 #include "mvcc/key.hpp"
+#include "mvcc/reader.hpp"
 #include "proto/request_kinds.hpp"
 #include "range/evaluate_batch.hpp"
 #include "range/evaluate_current.hpp"
+#include "range/evaluate_read.hpp"
+#include "range/evaluate_record.hpp"
+#include "range/lock_requests.hpp"
+#include "range/merge.hpp"
 #include "range/outgoing.hpp"
 #include "range/refusals.hpp"
 #include "range/reply_delay.hpp"
 #include "range/request_footprint.hpp"
+#include "range/split.hpp"
 #include "range/unapplied_ids.hpp"
 #include "replica/check_request.hpp"
 
@@ -27,13 +35,10 @@ namespace {
 
 constexpr uint32_t level_of_riders = 9;       // proto::program_level
 constexpr size_t rider_bytes_max = 16 << 10;  // of its request
-constexpr Duration contended_wait_min = std::chrono::milliseconds{4};  // P21: longer than an outcome takes that is sent at once
-constexpr Duration contention_lasts = std::chrono::seconds{1};
 
 Error overloaded() {
   return {Code::try_again, "the range has too many requests under way", "repeat the request a little later", {}};
 }
-
 
 Error unheard() {
   return {Code::refused, "a timestamp of the request is above any that the oracle has given",
@@ -74,29 +79,6 @@ bool makes_room(const proto::RangeRequestBody& body) {
   return prepare != nullptr && prepare->makes_room;
 }
 
-/// The attempt that a request is for; id zero: none, a mere reader.
-proto::Attempt attempt_of(const proto::RangeRequestBody& body) {
-  return std::visit(Overloaded{[](const proto::ReadRequest& r) {
-                                 const Timestamp id = r.update_id ? r.update_id : r.read_ts;
-                                 return proto::Attempt{id, id};
-                               },
-                               [](const proto::SplitRequest&) { return proto::Attempt{}; },
-                               [](const proto::LeaveRequest&) { return proto::Attempt{}; },
-                               [](const proto::KeepRequest&) { return proto::Attempt{}; },
-                               [](const proto::ListLocksRequest&) { return proto::Attempt{}; },
-                               [](const proto::ChangeReplicasRequest&) { return proto::Attempt{}; },
-                               [](const proto::LeadRequest&) { return proto::Attempt{}; },
-                               [](const proto::MergeRequest&) { return proto::Attempt{}; },
-                               [](const proto::AheadRequest&) { return proto::Attempt{}; },
-                               [](const auto& r) { return r.attempt; }},
-                    body);
-}
-
-/// K1.
-Duration lock_patience(const DataOptions& options, const proto::RangeRequestBody& waiter, const proto::Attempt& holder) {
-  return attempt_of(waiter).id <= holder.id ? options.lock_patience_older : options.lock_patience_younger;
-}
-
 }  // namespace
 
 DataMachine::DataMachine(replica::MachineHost& host, const DataOptions& options)
@@ -105,11 +87,13 @@ DataMachine::DataMachine(replica::MachineHost& host, const DataOptions& options)
       applier_{host, options.columns},
       tally_{host},
       tasks_{options.latched_many},
+      blocked_{options_},
       row_locks_{options.row_locks},
       orphans_{host, record(), options.sweep, options.pending_patience},
       floors_{options.recent_writes_max},
       oracle_{host, floors_, options.timestamp_slack},
       promises_{host, record(), floors_},
+      handover_{host, row_locks_, options.row_locks.copies},
       past_{host, options_, applier_, floors_, promises_, pages_, tally_},
       upkeep_{host, options_, record(), floors_, tasks_} {}
 
@@ -147,7 +131,7 @@ void DataMachine::apply(LogIndex index, Term term, BytesView bytes, std::optiona
   }
   if (pending() < was_pending && floors_.are_known()) {
     floors_.note_decided(record());
-    all_unlocked_ = true;
+    blocked_.note_all_unlocked();
   }
   if (!cookie) return;
   if (!command->riders.empty()) answer_riders(riders_.take(*cookie), done);
@@ -160,22 +144,21 @@ void DataMachine::apply(LogIndex index, Term term, BytesView bytes, std::optiona
   proto::RangeReply told = reply_to(task->second.request.body, command->body, host_.descriptor());
   if (auto* prepared = std::get_if<proto::PrepareReply>(&told); prepared != nullptr && takes_riders()) {
     prepared->takes_riders = true;
-    prepared->is_contended = row_locks_.waiters() > 0 || tasks_.latches().is_awaited(task->first) || host_.now() < contended_until_;
+    prepared->is_contended = row_locks_.waiters() > 0 || tasks_.latches().is_awaited(task->first) || blocked_.is_contended(host_.now());
   }
   answer(task->first, task->second, std::move(told));
 }
 
 void DataMachine::note_applied(const CommandBody& command, bool is_own) {
   applier_.note_applied(command);
-  if (std::holds_alternative<SplitCommand>(command)) split_lately_ = true;
   // M2: what was read in the right half, another leader knew.
-  if (const auto* absorb = std::get_if<AbsorbCommand>(&command); absorb != nullptr && floors_.are_known() && DDB_KEEPS("M2.floor")) begin_term(absorb->floor);
-  follow_rows(command, is_own);
+  const auto* absorb = std::get_if<AbsorbCommand>(&command);
+  if (absorb != nullptr && floors_.are_known() && DDB_KEEPS("M2.floor")) begin_term(absorb->floor);
+  pass_rows(handover_.follow_rows(command, is_own));
   if (is_urgent(command)) host_.hurry_followers();
   if (!floors_.are_known()) return;
   floors_.remember_writes(command);
-  if (const auto* decide = std::get_if<DecideCommand>(&command)) unlocked_.append_range(decide->keys);
-  if (const auto* resolve = std::get_if<ResolveCommand>(&command)) unlocked_.append_range(resolve->keys);
+  blocked_.note_unlocked(command);
 }
 
 proto::RangeChange DataMachine::change_since(Timestamp since) const {
@@ -204,7 +187,7 @@ void DataMachine::told(ReplicaId from, const proto::PeerBody& body) {
     promises_.answered(from, *answer);
     go_on_alone();
   } else if (const auto* table = std::get_if<proto::LockTable>(&body)) {
-    hear_of_locks(from, *table);
+    handover_.hear_of_locks(from, *table);
   }
 }
 
@@ -224,21 +207,18 @@ void DataMachine::tell(proto::RangeFigures& out) const {
 
 void DataMachine::prefetch(bool leads) const { leads ? prefetch_memory(this, sizeof *this) : applier_.prefetch(); }
 
-size_t DataMachine::cache_bytes() const {
-  return floors_.bytes() + row_locks_.floor_bytes() + verdicts_.bytes() + committed_.bytes();
-}
+size_t DataMachine::cache_bytes() const { return floors_.bytes() + row_locks_.floor_bytes() + outcomes_.bytes(); }
 
 void DataMachine::age_caches() {
   floors_.age();
   row_locks_.age_floors();
-  verdicts_.clear();
-  committed_.clear();
+  outcomes_.clear();
   tasks_.shrink();
 }
 
 void DataMachine::became_leader() {
   DDB_ASSERT(tasks_.empty());
-  inherit();
+  handover_.inherit();
   ask_timestamp();  // L2
 }
 
@@ -246,12 +226,10 @@ void DataMachine::lost_leadership() {
   for (const auto& [id, task] : tasks_.take_all()) {
     send_reply(host_, task.from, barred(host_, record(), task.proposed).value_or(redirect(host_, task.proposed)));
   }
-  lock_waits_.clear();
+  blocked_.clear();
   cold_tasks_.clear();
-  verdicts_.clear();
-  committed_.clear();
+  outcomes_.clear();
   row_locks_.clear();
-  unlocked_.clear();
   orphans_.end_term();
   riders_ = {};
   floors_.end_term(options_.recent_writes_max);
@@ -271,11 +249,9 @@ void DataMachine::tick() {
   upkeep_.tick();
   if (riders_.is_due(host_.now()) && flush_riders()) host_.defer();
   orphans_.watch_transactions();
-  std::vector<TaskId> waiters;
-  lock_waits_.expire(host_.now(), waiters);
-  relatch(waiters, true);
+  relatch(blocked_.take_expired(host_.now()), true);
   if (!row_locks_.empty()) pass_rows(row_locks_.expire(host_.now()));
-  if (options_.row_locks.copies) copy_locks();
+  handover_.copy_locks();
   run();
 }
 
@@ -366,9 +342,7 @@ void DataMachine::timestamp(uint64_t cookie, Timestamp ts) {
     begin_term(oracle_.first_floor(ts));
     promises_.begin_term(ts);
   }
-  if (cookie == timestamps_.cookie()) {
-    admit_known(timestamps_.end(), true);
-  }
+  if (cookie == timestamps_.cookie()) admit_known(timestamps_.end(), true);
   admit_known(timestamps_.take_joined(), false);
   if (timestamps_.is_due()) ask_timestamp();
   if (const auto task = tasks_.find(cookie); task != tasks_.end()) {
@@ -404,10 +378,12 @@ void DataMachine::admit_known(const std::vector<TaskId>& waiting, bool asked) {
 
 void DataMachine::latch(TaskId id, Task& task) {
   oracle_.note_use(task);
-  if (awaits_rows(id, task) || passes_holders(id, task)) return;
+  if (awaits_rows(id, task)) return;
+  if (passes_holders(floors_, row_locks_, task)) return oracle_.want_fresh(id, task);
   bool granted = false;
   if (const auto reading = reading_of(task.request.body, task.moved_from && DDB_KEEPS("K16.latch"))) {
-    const bool passes_key = !riders_.was_used() && committed_row(task);  // K17; with P18, a write may be passing that lock
+    // K17; with P18, a write may be passing that lock
+    const bool passes_key = !riders_.was_used() && outcomes_.committed_row(host_, record(), task);
     granted = !DDB_KEEPS("R1") || tasks_.latches().wait(id, passes_key ? no_keys : *reading->keys, reading->spans);
     if (!granted || passes_key) floors_.raise_for(task);
     if (passes_key) host_.hurry();  // B5: its commit will need the key
@@ -421,14 +397,9 @@ void DataMachine::latch(TaskId id, Task& task) {
 void DataMachine::applied() {
   if (barred(host_, record()) && !tasks_.empty()) begin_anew();
   if (riders_.was_used()) answer_riders(riders_.take_outdated(host_.descriptor().epoch.split), false);
-  std::vector<TaskId> waiters;
-  for (const Bytes& key : std::exchange(unlocked_, {})) lock_waits_.opened(key, waiters);
-  if (std::exchange(all_unlocked_, false)) lock_waits_.expire(Instant::max(), waiters);
-  relatch(waiters, false);
+  relatch(blocked_.take_unlocked(), false);
   upkeep_.go_on();
-  if (std::exchange(split_lately_, false)) {
-    for (const TaskId id : shrink_rows()) finish(id, redirect_for(host_, tasks_.at(id).request));
-  }
+  for (const TaskId id : handover_.shrink_rows()) finish(id, redirect_for(host_, tasks_.at(id).request));
   run();
 }
 
@@ -498,7 +469,7 @@ void DataMachine::evaluate(TaskId id, Task& task) {
   auto verdict = task.disk.compute(host_.state(), env::Priority::foreground, [&] { return verdict_of(task, passed); });
   if (task.disk.has_missed() && DDB_KEEPS("OV6")) return await_disk(id, task);
   if (auto* reply = std::get_if<proto::RangeReply>(&verdict); reply != nullptr && std::holds_alternative<proto::Locked>(*reply)) {
-    if (auto row = committed_row(task)) reply->emplace<proto::ReadReply>().values.emplace_back(*std::move(row));
+    if (auto row = outcomes_.committed_row(host_, record(), task)) reply->emplace<proto::ReadReply>().values.emplace_back(*std::move(row));
   }
   tally_.end(task.request.body, verdict);
   if (auto* reply = std::get_if<proto::RangeReply>(&verdict)) {
@@ -512,9 +483,9 @@ void DataMachine::evaluate(TaskId id, Task& task) {
       past_.share_rest(std::get<proto::ReadRequest>(task.request.body), *read);
     }
     const auto* error = std::get_if<Error>(reply);
-    auto way = error != nullptr && error->code == Code::exists ? held_up(task.request.body, &error->detail) : std::nullopt;  // it may not for long
+    auto way = error != nullptr && error->code == Code::exists ? held_up(row_locks_, task.request.body, &error->detail) : std::nullopt;  // it may not for long
     if (way) return answer(id, task, *std::move(way));
-    if (auto unproven = std::holds_alternative<proto::Done>(*reply) ? prove_locks(task.request.body, nullptr) : std::nullopt)
+    if (auto unproven = std::holds_alternative<proto::Done>(*reply) ? prove_locks(row_locks_, task.request.body, nullptr) : std::nullopt)
       return answer(id, task, *std::move(unproven));
     if (const auto* locked = std::get_if<proto::Locked>(reply); locked && !task.waited && DDB_KEEPS("K1.wait")) return await_lock(id, task, *locked);
     if (std::holds_alternative<proto::PrepareReply>(*reply)) orphans_.note_renewal(std::get<proto::PrepareRequest>(task.request.body));
@@ -525,8 +496,8 @@ void DataMachine::evaluate(TaskId id, Task& task) {
   auto& command = std::get<CommandBody>(verdict);
   if (is_client_write(command)) {  // A7: what is decided may be finished
     if (auto full = makes_room(task.request.body) ? host_.no_room_to_delete() : host_.no_room()) return refuse_full(id, task, *std::move(full));
-    if (auto way = held_up(task.request.body)) return answer(id, task, *std::move(way));
-    if (auto unproven = prove_locks(task.request.body, &command)) return answer(id, task, *std::move(unproven));
+    if (auto way = held_up(row_locks_, task.request.body)) return answer(id, task, *std::move(way));
+    if (auto unproven = prove_locks(row_locks_, task.request.body, &command)) return answer(id, task, *std::move(unproven));
   }
   propose(id, task, std::move(command));
 }
@@ -549,7 +520,7 @@ Verdict DataMachine::verdict_of(const Task& task, mvcc::KeySampler* passed) {
                  [&](const proto::QueryLocksRequest& r) -> Verdict { return evaluate_query(context, r); },
                  [&](const proto::FindLocksRequest& r) -> Verdict { return evaluate_find_locks(context, r); },
                  [&](const proto::ResolveRequest& r) {
-                   if (!r.staging_at) verdicts_.note(r.attempt, r.commit_ts);  // K4 leaves no receipts
+                   outcomes_.note_resolved(r);
                    return evaluate_resolve(context, r);
                  },
                  [&](const proto::SplitRequest& r) { return evaluate_split(host_, record(), r); },
@@ -563,8 +534,10 @@ Verdict DataMachine::verdict_of_read(const CommitContext& context, const proto::
   const ReadLimits limits = pages_.of(read, options_.read, record(), host_.now());
   Verdict verdict =
       read.spans.empty()
-          ? evaluate_read(host_.state(), read, record(), limits, context.fresh, floors_.of_keys(), {passed, &floors_.recent(), applier_.columns(), &riders_})
-          : evaluate_batch({host_.state(), record(), host_.descriptor().span, limits, passed, floors_.recent().tombstones(), &floors_.of_keys(), &tasks_.latches(), &riders_}, read);
+          ? evaluate_read(host_.state(), read, record(), limits, context.fresh, floors_.of_keys(),
+                          {passed, &floors_.recent(), applier_.columns(), &riders_})
+          : evaluate_batch({host_.state(), record(), host_.descriptor().span, limits, passed, floors_.recent().tombstones(),
+                            &floors_.of_keys(), &tasks_.latches(), &riders_}, read);
   auto* rows = read.wants_current && !oracle_.clock().is_on() ? std::get_if<proto::ReadReply>(std::get_if<proto::RangeReply>(&verdict)) : nullptr;
   if (rows != nullptr)
     verdict = confirm_current(context, read, std::move(*rows), floors_.are_known() ? floors_.newest() : Timestamp{UINT64_MAX});
@@ -597,7 +570,7 @@ bool DataMachine::may_defer(TaskId id, const CommandBody& command) const {
   const auto* resolve = std::get_if<ResolveCommand>(&command);
   if (resolve == nullptr || !resolve->commit_ts || resolve->keys.size() > keys_max || tasks_.latches().is_awaited(id)) return false;
   const auto is_wanted = [&](const Bytes& key) {
-    return lock_waits_.is_awaited(key) || row_locks_.way(key, resolve->attempt.id, env::LockMode::update);
+    return blocked_.is_awaited(key) || row_locks_.way(key, resolve->attempt.id, env::LockMode::update);
   };
   return !record().tentatives.any(mvcc::Tentative::State::pending) && std::ranges::none_of(resolve->keys, is_wanted);
 }
@@ -654,10 +627,7 @@ void DataMachine::list_disk_waiters(std::vector<replica::RequestToken>& out, boo
 void DataMachine::await_lock(TaskId id, Task& task, const proto::Locked& locked) {
   tasks_.unlatch(id, task);
   task.confirmed = false;
-  if (!task.waits_until) {
-    task.waits_until = host_.now() + lock_patience(options_, task.request.body, locked.attempt);
-  }
-  lock_waits_.add(id, locked.keys.front(), *task.waits_until);
+  blocked_.add(id, task, locked, host_.now());
   if (!riders_.has(locked.attempt)) return hasten(locked);
   if (riders_.any_waiting()) flush_riders();
   host_.hurry();
@@ -665,11 +635,11 @@ void DataMachine::await_lock(TaskId id, Task& task, const proto::Locked& locked)
 
 /// K4. By a request like any other: whoever sends the same meanwhile finds nothing left to do.
 void DataMachine::hasten(const proto::Locked& locked) {
-  const auto* verdict = verdicts_.find(locked.attempt);
+  const auto* verdict = outcomes_.verdict_of(locked.attempt);
   if (verdict == nullptr || tasks_.size() >= options_.requests_max || !DDB_KEEPS("K4")) return;
   const TaskId id = tasks_.next_id();
-  Task& task = tasks_.add(id, {}, {host_.descriptor().epoch, proto::ResolveRequest{verdict->attempt, verdict->commit_ts, locked.keys}}, 0);
-  latch(id, task);
+  proto::RangeRequest resolve{host_.descriptor().epoch, proto::ResolveRequest{verdict->attempt, verdict->commit_ts, locked.keys}};
+  latch(id, tasks_.add(id, {}, std::move(resolve), 0));
 }
 
 /// `waited`: in vain; whatever is in the way now is the answer.
@@ -685,14 +655,9 @@ bool DataMachine::takes_riders() const { return options_.rider_patience > Durati
 
 /// P18. Those who wait for its locks pass them now, or flush it.
 void DataMachine::hold_rider(TaskId id, Task& task, CommandBody command) {
-  std::vector<TaskId> waiters;
   const auto* decide = std::get_if<DecideCommand>(&command);
-  for (const Bytes& key : decide != nullptr ? decide->keys : std::get<ResolveCommand>(command).keys) lock_waits_.opened(key, waiters);
-  for (const TaskId waiter : waiters) {
-    const Task& waiting = tasks_.at(waiter);
-    const Instant since = *waiting.waits_until - lock_patience(options_, waiting.request.body, attempt_of(task.request.body));
-    if (host_.now() - since >= contended_wait_min) contended_until_ = host_.now() + contention_lasts;
-  }
+  const std::vector<TaskId> waiters = blocked_.take_at(decide != nullptr ? decide->keys : std::get<ResolveCommand>(command).keys);
+  for (const TaskId waiter : waiters) blocked_.note_wait(tasks_.at(waiter), task.request.body, host_.now());
   const Timestamp commit_ts = riders_.add({id, std::move(command), host_.descriptor().epoch.split}, host_.now() + options_.rider_patience);
   floors_.note_commit(commit_ts);
   tasks_.unlatch(id, task);
@@ -735,9 +700,121 @@ void DataMachine::answer(TaskId id, Task& task, proto::RangeReply&& reply) {
 
 void DataMachine::finish(TaskId id, const proto::RangeReply& what) {
   const auto task = tasks_.find(id);
-  oracle_.clock().is_on() ? reply_when_past(host_, oracle_.clock(), record(), floors_, task->second, what) : send_reply(host_, task->second.from, what);
+  oracle_.clock().is_on() ? reply_when_past(host_, oracle_.clock(), record(), floors_, task->second, what)
+                          : send_reply(host_, task->second.from, what);
   const auto over = tasks_.remove(task);
-  unlock_written(over.mapped().request.body, what);
+  if (row_locks_.empty()) return;
+  pass_rows(unlock_written(row_locks_, over.mapped().request.body, what, host_.now()),
+            std::holds_alternative<proto::CommitReply>(what));
+}
+
+// Row locks
+
+/// K5. A task that is not told now, or refused, is among the changes later.
+bool DataMachine::awaits_rows(TaskId id, Task& task) {
+  const auto* read = std::get_if<proto::ReadRequest>(&task.request.body);
+  if (task.has_rows || read == nullptr || !read->update_id || !DDB_KEEPS("K5")) return false;
+  const auto locking = lock_rows(host_, record(), floors_, row_locks_, id, task);
+  if (!locking) return finish(id, locking.error()), true;
+  if (*locking == RowLocking::missed) await_disk(id, task);
+  return *locking != RowLocking::done;
+}
+
+/// K6: a row may have been inserted or deleted while the read waited. False: it needs a stronger lock than it has. It gives the weaker
+/// one back then, or two who have both waited for a DELETE would wait for each other.
+bool DataMachine::fit_rows(const Task& task) {
+  const auto* read = std::get_if<proto::ReadRequest>(&task.request.body);
+  if (read == nullptr || !read->absent_lock || !DDB_KEEPS("K6")) return true;
+  mvcc::Reader reader = reader_of(host_.state(), record(), Timestamp{UINT64_MAX});
+  for (size_t i = 0; i < task.modes.size(); ++i) {
+    const env::LockMode wanted = task.modes_at == host_.reached() ? task.modes[i] : mode_wanted(reader, *read, read->keys[i]);
+    const bool fits = wanted <= task.modes[i];
+    pass_rows(row_locks_.weaken(read->keys[i], read->update_id, fits ? wanted : env::LockMode::none, host_.now()));
+    if (!fits) return false;
+  }
+  return true;
+}
+
+/// K6: whoever has waited sees all that the holder has written. `committed`: that was one entry here; otherwise it takes a fresh timestamp.
+void DataMachine::pass_rows(RowLocks::Changes changes, bool committed) {
+  for (const TaskId id : changes.granted) {
+    Task& task = tasks_.at(id);
+    task.has_rows = true;
+    if (!committed || task.moved_from) oracle_.want_fresh(id, task);
+    else if (!catches_up(id, task)) latch(id, task);
+  }
+  for (const TaskId id : changes.told) {
+    const Task& task = tasks_.at(id);
+    const auto& read = std::get<proto::ReadRequest>(task.request.body);
+    const env::LockMode mode = read.lock == env::LockMode::none ? env::LockMode::update : task.modes.front();
+    finish(id, row_locks_.way(read.keys.front(), read.update_id, mode).value_or(proto::GiveWay{}));
+  }
+  for (const TaskId id : changes.gone) finish(id, redirect(host_));
+}
+
+/// K6: the read starts again at the later timestamp, and waits for latches like any other (R1).
+void DataMachine::move_read(TaskId id, Task& task, Timestamp to) {
+  auto& read = std::get<proto::ReadRequest>(task.request.body);
+  if (may_move(read) && !task.moved_from) task.moved_from = read.read_ts;
+  read.read_ts = to;
+  latch(id, task);
+}
+
+/// K6: moves the read to the last commit of this range, which needs no request to the oracle. False: that is not above its read_ts, or it has
+/// moved before.
+bool DataMachine::catches_up(TaskId id, Task& task) {
+  const auto* read = std::get_if<proto::ReadRequest>(&task.request.body);
+  if (read == nullptr || !may_move(*read) || task.moved_from || floors_.last_commit() <= read->read_ts) return false;
+  move_read(id, task, floors_.last_commit());
+  return true;
+}
+
+/// Reports the new read_ts, and validates the earlier keys there (K16).
+void DataMachine::tell_move(const Task& task, proto::ReadReply& reply) {
+  const auto& read = std::get<proto::ReadRequest>(task.request.body);
+  reply.read_ts = read.read_ts;
+  if (read.earlier.empty() || !floors_.are_known()) return;
+  reply.validated = validate_earlier(floors_.context(host_.state(), record(), task.fresh, nullptr, riders_), host_.descriptor().span, task);
+}
+
+/// K17: those who wait for the attempt's locks go on, before the request takes the latches of their keys.
+void DataMachine::note_committed(const proto::RangeRequestBody& request) {
+  std::vector<TaskId> waiters;
+  const auto note = [&](const proto::Attempt& attempt, Timestamp commit_ts, const std::vector<Bytes>& keys) {
+    if (row_locks_.empty()) return;
+    outcomes_.note_committed(attempt, commit_ts);
+    pass_rows(row_locks_.committed(attempt.id, host_.now()));
+    waiters = blocked_.take_at(keys);
+  };
+  if (const auto* decide = std::get_if<proto::DecideRequest>(&request); decide != nullptr && decide->certain)
+    note(decide->attempt, decide->commit_ts, decide->keys);
+  if (const auto* resolve = std::get_if<proto::ResolveRequest>(&request); resolve != nullptr && resolve->commit_ts)
+    note(resolve->attempt, *resolve->commit_ts, resolve->keys);
+  relatch(waiters, false);
+  run();
+}
+
+/// What is answered from the locks alone. They are hints, so nobody asks for the lease.
+std::optional<proto::RangeReply> DataMachine::about_rows(const proto::RangeRequestBody& request) {
+  if (const auto* leave = std::get_if<proto::LeaveRequest>(&request)) {
+    const Instant now = host_.now();
+    pass_rows(leave->all ? row_locks_.leave(leave->update_id, now)
+                         : row_locks_.leave(leave->update_id, leave->key, leave->number, now));
+    for (const Bytes& key : leave->more) pass_rows(row_locks_.leave(leave->update_id, key, leave->number, now));
+    return proto::Done{};
+  }
+  if (const auto* keep = std::get_if<proto::KeepRequest>(&request)) {
+    row_locks_.keep(keep->id, keep->waits, host_.now());
+    return proto::Done{};
+  }
+  if (const auto* list = std::get_if<proto::ListLocksRequest>(&request))
+    return proto::ListLocksReply{row_locks_.list(list->span, list->locks_max, host_.now(), list->awaited)};
+  return std::nullopt;
+}
+
+void DataMachine::connection_closed(replica::ConnectionId connection) {
+  pass_rows(row_locks_.closed(connection, host_.now()));
+  run();
 }
 
 // Comparison

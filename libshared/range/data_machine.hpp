@@ -1,8 +1,21 @@
 // The state machine of a range: versions of rows, locks and records of transactions.
 //
-// The leader evaluates requests, every replica applies commands. Parts: data_state (what commands change),
-// evaluate_read, evaluate_commit, evaluate_record, latches, lock_waits, riders, row_locks, sweeper, collector. Here is the order of things, and who
-// waits for what:
+// The leader evaluates requests, and every replica applies commands. DataMachine moves each request through the steps below. The state
+// belongs to its parts, and none of them calls it back:
+//
+//   Applier            the replicated state, and what is derived from it
+//   TaskTable          the requests under way, their latches, and the queue of those that may go on
+//   LeaderFloors       what was read and committed in this term
+//   OracleTimestamps   how far the oracle has got, and the questions to it
+//   RowLocks           who has locked which rows; lock_requests.hpp applies it to requests, and LockHandover passes it to heirs
+//   BlockedTasks       the requests that wait for a stored lock; AttemptOutcomes shortens that wait
+//   Riders             the commands that wait for a later entry
+//   ReadPromises       the promises to other replicas, and the writes that wait for their end
+//   PastReads          the reads that any replica answers
+//   OrphanWatch        the transactions and merges that seem to be abandoned
+//   RangeUpkeep        the removal of old versions
+//
+// The files evaluate_*.hpp decide what a request answers or proposes. Here is the order of things, and who waits for what:
 //
 //   request -> known -> latched -> leased -> evaluated -> answered                  a read, a settle, a refusal
 //                          ^                    |
@@ -26,20 +39,22 @@
 // Losing leadership fails everyone, with a redirect: in doubt for those who had proposed.
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <vector>
 
 #include "env/disk_wait.hpp"
+#include "proto/range.hpp"
 #include "range/applier.hpp"
+#include "range/attempt_outcomes.hpp"
+#include "range/blocked_tasks.hpp"
 #include "range/collector.hpp"
+#include "range/data_command.hpp"
 #include "range/data_options.hpp"
 #include "range/evaluate_commit.hpp"
-#include "range/evaluate_read.hpp"
-#include "range/evaluate_record.hpp"
 #include "range/leader_floors.hpp"
-#include "range/lock_succession.hpp"
-#include "range/lock_waits.hpp"
-#include "range/merge.hpp"
+#include "range/lock_handover.hpp"
 #include "range/oracle_timestamps.hpp"
 #include "range/orphan_watch.hpp"
 #include "range/page_limits.hpp"
@@ -49,11 +64,9 @@
 #include "range/read_promises.hpp"
 #include "range/riders.hpp"
 #include "range/row_locks.hpp"
-#include "range/split.hpp"
 #include "range/tally.hpp"
 #include "range/task.hpp"
 #include "range/task_table.hpp"
-#include "range/txn_status_cache.hpp"
 #include "replica/machine.hpp"
 
 namespace ddb::range {
@@ -73,14 +86,14 @@ class DataMachine : public replica::Machine {
   void look_ahead(Timestamp fresh, bool leased) override;
   bool looks_ahead() const override { return record().ahead_ms > 0; }
   void told(ReplicaId from, const proto::PeerBody& body) override;
-  std::optional<proto::PeerBody> bequest(Heir heir) override;
+  std::optional<proto::PeerBody> bequest(Heir heir) override { return handover_.bequest(heir); }
   Timestamp highest_used() const override { return oracle_.highest_used(); }
   void split_above(Timestamp used) override { oracle_.split_above(used); }
   void tell(proto::RangeFigures& out) const override;
   uint32_t level_wanted() const override;
   /// Nobody renews promises while it rests, or erases what was aborted, or copies row locks.
   bool busy() const override {
-    if (options_.row_locks.copies && (!row_locks_.empty() || succession_.has_copy())) return true;
+    if (handover_.needs_ticks()) return true;
     return !tasks_.empty() || past_.any_waiting() || record().ahead_ms > 0 || record().tentatives.any(mvcc::Tentative::State::aborted);
   }
   void fetched() override;
@@ -98,7 +111,7 @@ class DataMachine : public replica::Machine {
   bool is_collecting() const override { return upkeep_.is_collecting(); }
   bool has_refused_writes() const override { return has_refused_writes_; }
   std::vector<env::TableSpan> spans(const proto::RangeDescriptor& descriptor) const override;
-  uint64_t hash() const override { return applier_.record().hash; }
+  uint64_t hash() const override { return record().hash; }
   Size size() const override { return {record().rows, record().versions, record().bytes}; }
   void prefetch(bool leads) const override;
   size_t cache_bytes() const override;
@@ -133,19 +146,8 @@ class DataMachine : public replica::Machine {
   void move_read(TaskId id, Task& task, Timestamp to);
   bool catches_up(TaskId id, Task& task);
   void note_committed(const proto::RangeRequestBody& request);
-  std::optional<Bytes> committed_row(const Task& task);
   void tell_move(const Task& task, proto::ReadReply& reply);
   bool fit_rows(const Task& task);
-  void inherit();
-  void hear_of_locks(ReplicaId from, const proto::LockTable& table);
-  void tell_followers(const proto::LockTable& table);
-  void copy_locks();
-  bool passes_holders(TaskId id, Task& task);
-  std::optional<proto::UnprovenLock> prove_locks(const proto::RangeRequestBody& request, const CommandBody* command);
-  void follow_rows(const CommandBody& applied, bool own);
-  std::vector<TaskId> shrink_rows();
-  void unlock_written(const proto::RangeRequestBody& request, const proto::RangeReply& reply);
-  std::optional<proto::GiveWay> held_up(const proto::RangeRequestBody& request, const Bytes* existing = nullptr) const;
   std::optional<proto::RangeReply> about_rows(const proto::RangeRequestBody& request);
   void latch(TaskId id, Task& task);
   void run();
@@ -175,36 +177,29 @@ class DataMachine : public replica::Machine {
   replica::MachineHost& host_;
   const DataOptions options_;
   Applier applier_;
-  LockSuccession succession_;
+  Tally tally_;
   PageLimits pages_;
 
-  // All below is the leader's.
-  Tally tally_;
+  // The leader's.
   TaskTable tasks_;
-  LockWaits lock_waits_;
+  QuestionRound timestamps_;        // R1: tasks that wait for the oracle
+  QuestionRound leases_;            // L1: tasks that wait for a quorum
   std::vector<TaskId> cold_tasks_;  // wait for the disk
-  TxnStatusCache verdicts_;
-  TxnStatusCache committed_;  // K17: their locks may be read, but not yet resolved (P9)
+  BlockedTasks blocked_;
+  AttemptOutcomes outcomes_;
   RowLocks row_locks_;
-  std::vector<proto::RowLock> split_off_;     // K12: those beyond the last split
-  bool split_lately_ = false;                 // since the last applied()
-  std::vector<Bytes> unlocked_;               // keys whose locks went since the last applied()
-  bool all_unlocked_ = false;                 // or any key's may have
-  OrphanWatch orphans_;
   Riders riders_;
-  Instant contended_until_{};                 // P21: a request has waited for the outcome of an attempt shortly before
+  OrphanWatch orphans_;
   LeaderFloors floors_;
   OracleTimestamps oracle_;
-  QuestionRound timestamps_;
-  QuestionRound leases_;
-
   ReadPromises promises_;
-  PastReads past_;
-
   bool met_damage_ = false;
-
-  RangeUpkeep upkeep_;
   bool has_refused_writes_ = false;
+
+  // These have work on followers too.
+  LockHandover handover_;
+  PastReads past_;
+  RangeUpkeep upkeep_;
 };
 
 }  // namespace ddb::range

@@ -1,5 +1,5 @@
-// A leader's floors say below which timestamp nothing may commit, because somebody has read there. Beside them it remembers what was
-// committed in its term, so that validation need not walk over rows.
+// A leader's floors say below which timestamp nothing may commit, because somebody has read there. Beside them it remembers what
+// was committed in its term, so that validation need not walk over rows.
 //
 // All of this is in memory. A new leader knows none of it, and evaluates no write before begin_term() (L2).
 #pragma once

@@ -32,8 +32,8 @@ bool OracleTimestamps::hears_from_store(const Task& task) {
   return is_known(task);
 }
 
-/// That happens at a replica that leads again. Regional clocks may have begun since it last heard from the oracle, so the read waits for
-/// this term's first timestamp.
+/// That happens at a replica that leads again. Regional clocks may have begun since it last heard from the oracle, so the read
+/// waits for this term's first timestamp.
 bool OracleTimestamps::is_news(Timestamp version) const { return slack_.count() > 0 && version > highest_possible(heard_); }
 
 bool OracleTimestamps::is_stale() {

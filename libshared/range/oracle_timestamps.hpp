@@ -1,7 +1,7 @@
 // This class asks for a leader's timestamps, and knows how far the oracle has got.
 //
-// A request may name no timestamp that the oracle has yet to give (R1). With regional clocks, a fresh timestamp must also be above all
-// that the range has used (RC2, RC6, RC10 in ../regional/README.md).
+// A request may name no timestamp that the oracle has yet to give (R1). With regional clocks, a fresh timestamp must also be
+// above all that the range has used (RC2, RC6, RC10 in ../regional/README.md).
 #pragma once
 
 #include <chrono>
@@ -30,7 +30,8 @@ class OracleTimestamps {
   Timestamp heard() const { return heard_; }
   /// Returns the highest timestamp that a request may name once `heard` is known to be given.
   Timestamp highest_possible(Timestamp heard) const;
-  /// R1, L2: returns true if the task names no timestamp that the oracle may yet give, and does not write before the term's floor.
+  /// R1, L2: returns true if the task names no timestamp that the oracle may yet give, and does not write before the term's
+  /// floor.
   bool is_known(const Task& task) const;
   /// As is_known(), for a task that has just arrived. It also takes into account what the store has heard.
   bool admits(const Task& task);

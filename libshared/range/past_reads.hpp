@@ -31,7 +31,8 @@ class PastReads {
 
   /// Returns true if the request is a read that may be answered by what is closed here. At the leader it need not ask for that.
   bool asks_the_past(const proto::RangeRequestBody& body) const;
-  /// Answers such a read as any leader would, now or later. Returns Behind if this replica cannot, and nullopt if it waits for `disk`.
+  /// Answers such a read as any leader would, now or later. Returns Behind if this replica cannot, and nullopt if it waits for
+  /// `disk`.
   std::optional<proto::RangeReply> read_closed(const proto::RangeRequest& request, env::DiskWait& disk);
   /// E1: answers a ValidateRequest (P4) by what is promised here, or returns Behind.
   proto::RangeReply validate_ahead(const proto::RangeRequest& request);

@@ -37,9 +37,10 @@ Verdict evaluate_ahead(const replica::MachineHost& host, const replica::DataReco
   return CommandBody{AheadCommand{request.ahead_ms}};
 }
 
-/// E3: nobody here knows what earlier leaders have promised, only that it was less than this. A change of `ahead` is none of their
-/// last acts: for that they had taken back all, or waited as long themselves. So had who froze the range, and nobody has promised anything
-/// since: whoever is to undo that (M3) need not wait, in a range where all that is applied sends everybody away.
+/// E3: nobody here knows what earlier leaders have promised, only that it was less than this. A change of `ahead` is none of
+/// their last acts: for that they had taken back all, or waited as long themselves. So had who froze the range, and nobody has
+/// promised anything since: whoever is to undo that (M3) need not wait, in a range where all that is applied sends everybody
+/// away.
 void ReadPromises::begin_term(Timestamp fresh) {
   if (record_.ahead_ms > 0 && !record_.frozen && DDB_KEEPS("E3"))
     given_.begin(Timestamp{fresh.value + Timestamp::of(record_.ahead_ms, 0).value});

@@ -1,7 +1,7 @@
 // A leader promises that nothing is written for a while, so that replicas and gateways can read the present (E1 to E5).
 //
-// This class decides when the leader makes promises and takes them back, and holds back writes until none is out. GrantedReadLeases
-// keeps the account of who has which.
+// This class decides when the leader makes promises and takes them back, and holds back writes until none is out.
+// GrantedReadLeases keeps the account of who has which.
 #pragma once
 
 #include <cstdint>
@@ -46,7 +46,8 @@ class ReadPromises {
   /// Returns the share of the recent time in which promises were made.
   uint32_t per_1000() const { return share_.per_1000(); }
 
-  /// Begins to take promises back if the request may write. Call it on arrival, because that takes a trip to the farthest replica.
+  /// Begins to take promises back if the request may write. Call it on arrival, because that takes a trip to the farthest
+  /// replica.
   void prepare_change(const proto::RangeRequestBody& body);
   /// E2: call it right before a task is evaluated. Returns true if the task has to wait until take_released() returns it.
   bool awaits_answers(TaskId id, Task& task);

@@ -17,7 +17,8 @@ bool is_routed(const replica::MachineHost& host, const proto::RangeRequest& requ
 
 /// Names the range and its leader. `in_doubt` says that the request was proposed, so it may still take effect.
 proto::Redirect redirect(const replica::MachineHost& host, bool in_doubt = false);
-/// As redirect(), for a client with an old map. It adds the half that the range gave up, and the range that has the request's key.
+/// As redirect(), for a client with an old map. It adds the half that the range gave up, and the range that has the request's
+/// key.
 proto::Redirect redirect_for(const replica::MachineHost& host, const proto::RangeRequest& request);
 
 /// H1: returns the reply to every request if this replica is damaged or the range has stopped, and otherwise nullopt.
