@@ -245,7 +245,7 @@ void DataMachine::tick() {
   orphans_.watch_freeze();
   if (barred(host_, record())) return;
   // R3: so that the next writer of a key that was read as of now need not ask the oracle.
-  if (oracle_.is_stale() && timestamps_.cookie() == 0) ask_timestamp();
+  if (oracle_.take_staleness() && timestamps_.cookie() == 0) ask_timestamp();
   upkeep_.tick();
   if (riders_.is_due(host_.now()) && flush_riders()) host_.defer();
   orphans_.watch_transactions();

@@ -1,7 +1,7 @@
 // The state machine of a range: versions of rows, locks and records of transactions.
 //
-// The leader evaluates requests, and every replica applies commands. DataMachine moves each request through the steps below. The state
-// belongs to its parts, and none of them calls it back:
+// The leader evaluates requests, and every replica applies commands. DataMachine moves each request through the steps below. Most state
+// belongs to its parts. These refer to the parts that are declared before them, and never to the machine:
 //
 //   Applier            the replicated state, and what is derived from it
 //   TaskTable          the requests under way, their latches, and the queue of those that may go on
@@ -14,6 +14,8 @@
 //   PastReads          the reads that any replica answers
 //   OrphanWatch        the transactions and merges that seem to be abandoned
 //   RangeUpkeep        the removal of old versions
+//   QuestionRound      the requests that share one question to the oracle or a quorum
+//   PageLimits         how much a read may return after a miss in memory
 //
 // The files evaluate_*.hpp decide what a request answers or proposes. Here is the order of things, and who waits for what:
 //
@@ -75,6 +77,8 @@ class DataMachine : public replica::Machine {
  public:
   /// Calls nothing of the host: loaded() must follow before anything else.
   DataMachine(replica::MachineHost& host, const DataOptions& options);
+  DataMachine(const DataMachine&) = delete;
+  DataMachine& operator=(const DataMachine&) = delete;
 
   const replica::DataRecord& record() const { return applier_.record(); }
 

@@ -1,7 +1,7 @@
 // A leader's floors say below which timestamp nothing may commit, because somebody has read there. Beside them it remembers what
 // was committed in its term, so that validation need not walk over rows.
 //
-// All of this is in memory. A new leader knows none of it, and evaluates no write before begin_term() (L2).
+// All of this is in memory. A new leader knows no floors, and evaluates no write before begin_term() (L2).
 #pragma once
 
 #include <algorithm>
@@ -26,7 +26,7 @@ class LeaderFloors {
 
   /// L2: raises all floors to `fresh`. No earlier leader has committed above `highest_possible`. A merge calls it again (M2).
   void begin_term(Timestamp fresh, Timestamp highest_possible, Instant now);
-  /// Forgets the floors and the recent writes when leadership is lost.
+  /// Forgets the floors and the recent writes when leadership is lost. last_commit() and term_floor() stay.
   void end_term(size_t recent_writes_max);
   /// Returns true between begin_term() and end_term().
   bool are_known() const { return are_known_; }
@@ -36,7 +36,8 @@ class LeaderFloors {
   Timestamp term_floor() const { return term_floor_; }
   /// K6: returns the highest commit timestamp that this leader has applied, or holds as a rider.
   Timestamp last_commit() const { return last_commit_; }
-  /// While are_known(), no version of the range is above this timestamp.
+  /// While are_known(), no version of the range is above this timestamp, except those that earlier leaders have committed
+  /// by regional clocks, up to `highest_possible` of begin_term().
   Timestamp newest() const { return std::max(last_commit_, term_floor_); }
 
   mvcc::TimestampCache& of_keys() { return floor_; }

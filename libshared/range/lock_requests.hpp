@@ -61,8 +61,8 @@ std::optional<proto::GiveWay> held_up(const RowLocks& row_locks, const proto::Ra
 std::optional<proto::UnprovenLock> prove_locks(RowLocks& row_locks, const proto::RangeRequestBody& request,
                                                const CommandBody* command);
 
-/// K7: releases the rows that an answered request has written. If it has failed, an older program takes that for the end, and
-/// loses its locks.
+/// K7: releases the rows that an answered request has written. An older program takes a failed request for the end of
+/// its transaction, and loses its locks.
 RowLocks::Changes unlock_written(RowLocks& row_locks, const proto::RangeRequestBody& request, const proto::RangeReply& reply,
                                  Instant now);
 

@@ -32,11 +32,11 @@ bool OracleTimestamps::hears_from_store(const Task& task) {
   return is_known(task);
 }
 
-/// That happens at a replica that leads again. Regional clocks may have begun since it last heard from the oracle, so the read
-/// waits for this term's first timestamp.
+/// A version can be news at a replica that leads again. Regional clocks may have begun since it last heard from the oracle, so
+/// the read waits for this term's first timestamp.
 bool OracleTimestamps::is_news(Timestamp version) const { return slack_.count() > 0 && version > highest_possible(heard_); }
 
-bool OracleTimestamps::is_stale() {
+bool OracleTimestamps::take_staleness() {
   return std::exchange(heard_lately_, false) && floors_.of_keys().any_open() && slack_.count() > 0;
 }
 

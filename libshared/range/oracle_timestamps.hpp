@@ -38,7 +38,7 @@ class OracleTimestamps {
   /// RC7: returns true if a read as of now has found a version that this leader would not accept as a timestamp.
   bool is_news(Timestamp version) const;
   /// R3: returns true if a timestamp would settle keys that were read as of now since the last call. Call it at each tick.
-  bool is_stale();
+  bool take_staleness();
   /// Notes a timestamp that the store has got for its own purposes.
   void overhear(Timestamp fresh);
 

@@ -23,7 +23,7 @@ void send_reply(replica::MachineHost& host, replica::RequestToken to, const prot
   host.reply(to, std::move(out));
 }
 
-/// At once as long as it gets: what a load writes stays in memory for a while, and would be copied as it grows.
+/// Reserves the whole size at once, because what a load writes stays in memory for a while, and would be copied as it grows.
 Bytes encode_command(const replica::MachineHost& host, CommandBody body, std::vector<CommandBody> riders) {
   constexpr size_t around_each = 10;
   size_t bytes = 0;

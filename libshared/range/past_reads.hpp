@@ -1,6 +1,7 @@
 // Any replica answers reads of what is closed or promised by its own state, without latches, lease or floors (F13, F14, F15, E1).
 //
 // This class gives those answers. It keeps the promise that the replica holds, and the reads that wait for the disk.
+// When a leader shares the rest of a read (F15), it does raise a floor.
 #pragma once
 
 #include <optional>
@@ -29,7 +30,8 @@ class PastReads {
             ReadPromises& promises, PageLimits& pages, Tally& tally)
       : host_{host}, options_{options}, applier_{applier}, floors_{floors}, promises_{promises}, pages_{pages}, tally_{tally} {}
 
-  /// Returns true if the request is a read that may be answered by what is closed here. At the leader it need not ask for that.
+  /// Returns true if the request is a read that may be answered by what is closed here. At the leader, it need not set
+  /// `anywhere`.
   bool asks_the_past(const proto::RangeRequestBody& body) const;
   /// Answers such a read as any leader would, now or later. Returns Behind if this replica cannot, and nullopt if it waits for
   /// `disk`.

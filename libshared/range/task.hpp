@@ -25,13 +25,13 @@ struct Task {
   proto::RangeRequest request;
   size_t bytes = 0;
   bool latched = false;   // holds latches, or queues for them
-  bool has_rows = false;  // those that it was to lock (K5), but for these
+  bool has_rows = false;  // those that it was to lock (K5), except those in `busy`
   std::vector<Bytes> busy{};
   std::vector<env::LockMode> modes{};  // in which it has locked its first keys, or waits to
   LogIndex modes_at{};                 // what was applied when it chose these
   Timestamp lock_floor{};              // the highest of these locks (K22)
   bool waited = false;                 // for others' locks, as long as it may
-  std::optional<Instant> waits_until;  // for them; since it met the first
+  std::optional<Instant> waits_until;  // the end of that wait for locks, counted from the first one that it met
   bool confirmed = false;              // by a quorum, for the next step
   bool proposed = false;
   Timestamp fresh;                          // taken for it from the oracle (P8, K6)

@@ -1,4 +1,5 @@
-// A commit can be tried again for several reasons. This class counts the tries for each reason and bounds them, so that the commit ends.
+// A commit can be tried again for several reasons. This class counts the tries for each reason,
+// and bounds all but the restarts.
 #pragma once
 
 #include <cstdint>
@@ -7,9 +8,9 @@ namespace ddb::txn {
 
 class CommitRetries {
  public:
-  /// The ranges have changed under the commit. Returns false if that has happened too often.
+  /// Counts a try after the ranges have changed under the commit. Returns false if there were too many.
   bool try_reroute();
-  /// K22: the proof of a lock has failed. Returns false if that has happened too often.
+  /// K22: counts a try after the proof of a lock has failed. Returns false if there were too many.
   bool try_proof_again();
 
   /// K2: false if the client has to hear of the conflict.

@@ -174,7 +174,7 @@ void Coordinator::commit(std::vector<env::Write> writes) {
     reader_.next_statement(false);
     dependencies_.statements().add_locks(writes);
   }
-  reader_.close();
+  reader_.close();  // only now: next_statement() needs an open reader
   if (DDB_KEEPS("P1") && writes.empty()) return finish(timeline_.latest_read());
   dependencies_.plan_commit(writes, writes_.spilled() != nullptr, timeline_.read_ts());
   writes_.assign(std::move(writes), dependencies_.has_read_much(), reader_.contended());
@@ -277,7 +277,7 @@ std::shared_ptr<Attempt> Coordinator::make_attempt(Timestamp read_ts) {
   return std::make_shared<LargeAttempt>(calls_, recovery_, ranges_, std::move(plan), options_.pieces, std::move(events));
 }
 
-/// P23.
+/// P23: tells the proofs of the reads that were later than read_ts.
 ProofList Coordinator::add_read_times(ProofList proofs, Timestamp read_ts) {
   const bool has_later_reads = options_.proves_locks && timeline_.latest_read() > read_ts;
   if (!has_later_reads) return proofs;

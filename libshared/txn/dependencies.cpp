@@ -150,8 +150,8 @@ void Dependencies::depend_on(env::KeySpan span, Timestamp since) {
   commit_spans_.clear();
 }
 
-/// P13: what is to be unchanged is looked at since the oldest of it was read. Something may have changed before it was read itself:
-/// then each part is validated for its own time.
+/// P13: what is to be unchanged is looked at since the oldest of it was read. Something may have changed before it was read
+/// itself: then each part is validated for its own time.
 Timestamp Dependencies::rest_on_statements() {
   Timestamp oldest;
   for (auto part = statements_.after({}); part; part = statements_.after(part->since)) {

@@ -1,8 +1,8 @@
 // The dependencies of a transaction are the reads and locks that must still hold when it commits.
 //
-// At serializable these are all its reads (P4). Below that, they are only the reads that P12 names, at read committed each since its
-// own statement (P13), and the locks that guard the other reads (K21, K23). This class collects them, undoes them for ROLLBACK TO, and
-// turns them into the spans and proofs of a commit. It sends nothing.
+// At serializable these are all its reads (P4). Below that, they are only the reads that P12 names, at read committed each since
+// its own statement (P13), and the locks that guard the other reads (K21, K23). This class collects them, undoes them for
+// ROLLBACK TO, and turns them into the spans and proofs of a commit. It sends nothing.
 #pragma once
 
 #include <cstdint>
@@ -42,6 +42,7 @@ class Dependencies {
   void end_statement(bool again, Timestamp read_ts);
   /// Returns the step for an env::LockMark.
   uint32_t step() const { return step_; }
+  /// ROLLBACK TO: forgets the locks since the mark, and below serializable also the reads, if the mark undoes them.
   void forget_after(env::LockMark mark);
 
   // What was read; at read committed, by the present statement.
@@ -60,7 +61,8 @@ class Dependencies {
   void plan_commit(const std::vector<env::Write>& writes, bool has_spilled, Timestamp read_ts);
   /// K23: the commit validates the reads that only locks have guarded.
   void validate_guarded_reads();
-  /// P13: at read committed, this has to follow either of the two above. Returns the timestamp of the oldest read; zero: there is none.
+  /// P13: at read committed, this has to follow plan_commit() and validate_guarded_reads().
+  /// Returns the timestamp of the oldest read; zero: there is none.
   Timestamp rest_on_statements();
   /// Returns the spans that the commit validates.
   const std::vector<env::KeySpan>& commit_spans();

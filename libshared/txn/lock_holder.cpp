@@ -91,8 +91,8 @@ Error LockHolder::stop_waiting(const Bytes& key, const Error& why) {
   return about(why, key);
 }
 
-/// `all`: and whatever else it has locked in their ranges. Otherwise locks of requests after `number` stay (K10). If a range turns out to have
-/// been split, the other half is told next.
+/// `all`: and whatever else it has locked in their ranges. Otherwise locks of requests after `number` stay (K10). If a range
+/// turns out to have been split, the other half is told next.
 void LockHolder::give_back(std::set<Bytes> keys, bool all, uint32_t number) {
   while (!keys.empty()) {
     std::set<Bytes> some;

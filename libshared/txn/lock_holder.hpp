@@ -1,7 +1,7 @@
 // The lock holder is a transaction's side of its row locks (K7, K10, K11).
 //
-// It remembers which rows are locked, confirms that to their leaders, finds out whether a wait is a deadlock, and gives the locks back.
-// It asks for none itself: a read takes its lock on its way (reader.hpp), and a commit may wait for one (row_wait.hpp).
+// It remembers which rows are locked, confirms that to their leaders, finds out whether a wait is a deadlock, and gives the locks
+// back. It asks for none itself: a read takes its lock on its way (reader.hpp), and a commit may wait for one (row_wait.hpp).
 #pragma once
 
 #include <cstddef>
@@ -30,6 +30,8 @@ class LockHolder {
   /// All arguments outlive it.
   LockHolder(Calls& calls, const Ranges& ranges, const Options& options, const Timeline& timeline)
       : calls_{calls}, ranges_{ranges}, options_{options}, timeline_{timeline} {}
+  LockHolder(const LockHolder&) = delete;  // callbacks point to it
+  LockHolder& operator=(const LockHolder&) = delete;
 
   /// Returns the locked rows. Of very many these are not all, but some of each range.
   const LockedRows& rows() const { return locked_; }
@@ -43,11 +45,12 @@ class LockHolder {
 
   void begin_wait() { circle_.begin(); }
   void end_wait() { circle_.end(); }
-  /// K11: a leader has said who is in the way of `key`. An error is a deadlock, and ends the wait. Otherwise the caller asks again.
+  /// K11: a leader has said who is in the way of `key`. An error is a deadlock, and ends the wait. Otherwise the caller asks
+  /// again.
   std::optional<Error> must_wait(const Bytes& key, const proto::GiveWay& way);
   /// Ends the wait for `key`, and gives up its place there. A lock that the transaction had before stays.
   void unlock(const Bytes& key);
-  /// The same. Returns `why`, in which the key is filled in if it is `busy`.
+  /// Calls unlock(). Returns `why`, in which the key is filled in if it is `busy`.
   Error stop_waiting(const Bytes& key, const Error& why);
 
   // Releases.

@@ -23,8 +23,8 @@ struct Options {
   size_t whole_keys_max = 32'768;
   size_t whole_bytes_max = 4 << 20;
   PieceBounds pieces{};
-  // What was read is validated in steps of about so many rows. Beyond so many steps it is so whatever is written, with the locks there:
-  // a commit in one request validates in one step, in which its range serves nobody else.
+  // What was read is validated in steps of about so many rows. Beyond so many steps it is so whatever is written, with the locks
+  // there: a commit in one request validates in one step, in which its range serves nobody else.
   size_t step_rows = 4'096;
   size_t whole_steps_max = 64;
   bool goes_on = false;        // with what other transactions have begun: to refuse it would waste that (U11)

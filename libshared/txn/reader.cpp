@@ -111,8 +111,8 @@ Reader::ReadId Reader::read_now(Bytes key, bool asked) {
   return last_read_;
 }
 
-/// A given read_ts cannot move. Where every replica tells the present hardly anybody writes: a lock would be a far trip more, to spare others
-/// a conflict that does not come (E1).
+/// A given read_ts cannot move. Where every replica tells the present hardly anybody writes: a lock would be a far trip more, to
+/// spare others a conflict that does not come (E1).
 Reader::ReadId Reader::add_lock(std::vector<Bytes> keys, env::Lock mode, bool waits, Guess guess) {
   DDB_ASSERT(!keys.empty());
   const Bytes key = keys.front();
@@ -185,7 +185,8 @@ void Reader::send_read(ReadId id) {
       calls_.call(read.key, read.request, [this, id](Answer&& answer) { read_answered(id, std::move(answer.reply)); }, errand());
 }
 
-/// PF3: a lock cannot be made weaker again, so no guess makes one stronger. A repetition keeps all locks of its last attempt anyway (K13).
+/// PF3: a lock cannot be made weaker again, so no guess makes one stronger. A repetition keeps all locks of its last attempt
+/// anyway (K13).
 std::optional<env::Lock> Reader::lock_to_prefetch(const env::KeyGuess& guess) const {
   if (timeline_.is_given() || (cache() != nullptr && cache()->knows(guess.key))) return std::nullopt;
   const bool is_weakest = guess.lock.mode <= env::LockMode::key_share && guess.lock.absent == env::LockMode::none;

@@ -1,8 +1,9 @@
-// The reader carries out the reads of one transaction, with and without locks, from their beginning until their answers are handed out.
+// The reader carries out the reads of one transaction, with and without locks, from their beginning until their answers are
+// handed out.
 //
-// A read waits for read_ts, and is then answered by prefetched rows (PF1), by the cache (E6), or by its range. If an answer moves read_ts
-// (K6), all other reads wait until the earlier ones are validated there (K2), and those in transit are sent again (R6). What a read has
-// covered goes to the dependencies, and what it has locked to the lock holder.
+// A read waits for read_ts, and is then answered by prefetched rows (PF1), by the cache (E6), or by its range. If an answer moves
+// read_ts (K6), all other reads wait until the earlier ones are validated there (K2), and those in transit are sent again (R6).
+// What a read has covered goes to the dependencies, and what it has locked to the lock holder.
 #pragma once
 
 #include <cstdint>
@@ -36,7 +37,7 @@ struct ReadDone {
   Result<proto::ReadReply> reply;
 };
 
-/// Functions without a comment do what those of Coordinator with the same names do.
+/// Functions without a comment do what those of Coordinator with the same names do, as far as reads are concerned.
 class Reader {
  public:
   using ReadId = uint64_t;
@@ -44,6 +45,8 @@ class Reader {
   /// All arguments outlive it.
   Reader(Calls& calls, Recovery& recovery, const Ranges& ranges, const Options& options, Timeline& timeline,
          WantedTimestamp& wanted, LockHolder& locks, Dependencies& dependencies, Revalidator& revalidator);
+  Reader(const Reader&) = delete;  // callbacks point to it
+  Reader& operator=(const Reader&) = delete;
 
   ReadId read(Bytes&& key, proto::ReadRequest&& request) {
     return add_read(std::move(key), std::move(request), env::LockMode::none);
@@ -83,6 +86,7 @@ class Reader {
   /// True if no read is under way.
   bool idle() const { return reads_.empty(); }
   /// U11: tells whether a refusal of the transaction's next request would waste earlier work.
+  /// Reads end before the commit, so its restarts do not count here.
   proto::Errand errand() const { return begun_ ? proto::Errand::goes_on : proto::Errand::begins; }
   /// K15: returns the last row that another transaction had locked or changed; empty: none.
   const Bytes& contended() const { return contended_; }
@@ -122,8 +126,8 @@ class Reader {
   ReadIndexes indexes_;
   bool validates_ = false;
   env::Cells cells_ = env::all_cells;  // see read_cells()
-  bool begun_ = false;                 // there is an answer already: to refuse what follows would waste that (U11)
-  bool moving_ = false;                // what was read is being validated at the timestamp of a read for an update (K2)
+  bool begun_ = false;                 // it has an answer, or continues other work: a refusal would waste that (U11)
+  bool moving_ = false;                // reads wait while read_ts is being replaced (K2, P16, P22)
   uint32_t statement_ = 0;             // counts those that are over
   bool is_open_ = true;
   Bytes contended_;

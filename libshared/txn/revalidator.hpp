@@ -1,4 +1,5 @@
-// The revalidator finds out whether all that a transaction has read still holds at a later timestamp, so that read_ts can move there (K2).
+// The revalidator finds out whether all that a transaction has read still holds at a later timestamp, so that read_ts can move
+// there (K2).
 #pragma once
 
 #include <cstddef>
@@ -30,13 +31,15 @@ class Revalidator {
         cache_{usable_cache(options)},
         timeline_{timeline},
         dependencies_{dependencies} {}
+  Revalidator(const Revalidator&) = delete;  // callbacks point to it
+  Revalidator& operator=(const Revalidator&) = delete;
 
   /// Validates every span that was read; at read committed, by the present statement.
   void validate_reads(Timestamp since, Timestamp at, std::function<void()> passed, std::function<void(Error)> failed);
   /// P13: validates the parts of `statements` that were read later than `after`, each from its own timestamp.
   void validate_statements(Statements& statements, Timestamp after, Timestamp at, std::function<void()> passed,
                            std::function<void(Error)> failed);
-  /// P13: does the same for the spilled writes from this batch on. `writes` outlive the validation.
+  /// P13: validates the spilled writes from this batch on. `writes` outlive the validation.
   void validate_spilled(const WriteSet& writes, size_t batch, Timestamp at, std::function<void()> passed,
                         std::function<void(Error)> failed);
 

@@ -15,18 +15,21 @@ namespace ddb::txn {
 
 class RowWait {
  public:
-  /// An error is a deadlock. Without one, the commit goes on.
+  /// An error is a deadlock. Without one the commit goes on, also if the range has failed to lock the row.
   using Done = std::function<void(std::optional<Error>)>;
 
   /// All arguments outlive it.
   RowWait(Calls& calls, Recovery& recovery, const Timeline& timeline, LockHolder& locks)
       : calls_{calls}, recovery_{recovery}, timeline_{timeline}, locks_{locks} {}
+  RowWait(const RowWait&) = delete;  // callbacks point to it
+  RowWait& operator=(const RowWait&) = delete;
 
+  /// Asks for the row's lock until there is an outcome, and then calls `done` once.
   void await_row(const Bytes& key, Done done);
   /// True while a request for the row is under way.
   bool is_waiting() const { return row_call_ != 0; }
   const Bytes& key() const { return row_awaited_; }
-  /// Cancels that request, so `done` is not called. Returns the error with which the commit ends.
+  /// Cancels the request for the row, so `done` is not called. Returns the error with which the commit ends.
   Error stop_waiting(const Error& why);
   /// The commit is over, so it counts as waiting no longer.
   void forget() { row_call_ = 0; }

@@ -1,8 +1,9 @@
 // The timeline has the timestamps of one transaction: its id, the timestamp at which it reads, and where that one comes from.
 //
-// Usually read_ts is fresh from the oracle. It can also be given by the caller, chosen by the first replica that answers (X2, P20), or
-// reused from the statement before (P16). What was read without a lasting read_ts holds since now_since(), and has to be validated
-// before the transaction reads on (K2, P22). The timeline sends nothing and validates nothing: it is told of the results.
+// Usually read_ts is fresh from the oracle. It can also be given by the caller, chosen by the first replica that answers (X2,
+// P20), or reused from the statement before (P16). What was read without a lasting read_ts holds since now_since(), and has to be
+// validated before the transaction reads on (K2, P22). The timeline sends nothing and validates nothing: it is told of the
+// results.
 #pragma once
 
 #include <cstdint>
@@ -31,9 +32,9 @@ class Timeline {
 
   /// Returns zero while read_ts is not known.
   Timestamp read_ts() const { return read_ts_; }
-  /// Returns the highest timestamp at which a statement that is over has read.
+  /// Returns what C0 must exceed: the latest read of a finished statement or the commit, an inherited id, or a floor (RC6).
   Timestamp latest_read() const { return latest_read_; }
-  /// Returns since when, at least, holds what was read as of now; nullopt: nothing was, or read_ts is known.
+  /// Returns the timestamp since which the reads without a read_ts are known to hold; nullopt: there are none.
   std::optional<Timestamp> now_since() const { return now_since_; }
   /// Returns the timestamp at which a prefetched row is of use to the next read.
   Timestamp prefetch_ts() const { return has_read_ || snapshot_ != env::Snapshot::shared ? read_ts_ : latest_read_; }
@@ -41,13 +42,14 @@ class Timeline {
   Timestamp highest() const;
   /// As Coordinator::oldest_ts().
   Timestamp oldest() const;
-  /// True once the transaction has begun a read; at read committed, its statement.
+  /// True once the transaction has begun a read; at read committed, its statement. rest_on() sets it too.
   bool has_read() const { return has_read_; }
   /// True if the caller has given read_ts. It is not unique then, so it cannot be the transaction's id.
   bool is_given() const { return is_given_; }
 
   // Reads.
 
+  /// The first read takes the timestamp that the statement borrows, or begins the choice of one (P20).
   void begin_read();
   /// Begins a read without a timestamp (R3). Returns false, and changes nothing, if the read needs one.
   bool begin_read_now();
@@ -57,7 +59,7 @@ class Timeline {
   void note_read_now(Timestamp since) { now_since_ = since; }
   /// Sets read_ts. All that was read must hold there.
   void move_to(Timestamp ts) { read_ts_ = ts; }
-  /// The same for what was read as of now, which thereby gets an ordinary timestamp.
+  /// Sets read_ts for what was read as of now, which thereby gets an ordinary timestamp.
   void settle_at(Timestamp ts);
   /// The next read takes a new timestamp, at which the earlier ones have to hold.
   void read_anew();
@@ -69,6 +71,7 @@ class Timeline {
   bool takes_turn(uint64_t read);
   /// The read has ended. Returns true if it was to choose, so that another one has to.
   bool leave_choice(uint64_t read);
+  /// Takes read_ts from the answer to the read that was to choose.
   void choose(const proto::ReadReply& reply);
 
   // P16, P20: reads without a fresh timestamp, which leaders have to confirm.
@@ -94,8 +97,9 @@ class Timeline {
   void reset_snapshot() { snapshot_ = env::Snapshot::fresh; }
   /// Gives up read_ts. Returns the timestamp at which the statement has read.
   Timestamp end_statement();
+  /// Gives reads without a timestamp the one since which they hold, and counts read_ts in latest_read().
   void begin_commit();
-  /// The commit checks from `oldest` on; zero: it depends on no read.
+  /// Makes `oldest` the read_ts from which the commit checks. With zero it depends on no read, and has_read() becomes false.
   void rest_on(Timestamp oldest);
   /// RC6: the next timestamp has to be above `floor`.
   void raise_latest_read(Timestamp floor);

@@ -1,4 +1,5 @@
-// A transaction waits for at most one timestamp at a time. This class knows whether it waits, and whether the caller has yet to hear of that.
+// A transaction waits for at most one timestamp at a time. This class knows whether it waits, and whether the caller has yet to
+// hear of that.
 #pragma once
 
 #include <utility>
