@@ -131,6 +131,14 @@ test_expect_success 'rows return that are older than a NOT VALID constraint, whi
 	pg "ALTER TABLE t DROP CONSTRAINT t_b_fkey" && is_refused truncate "table t refers to rows that table p lacks"
 '
 
+test_expect_success 'only the restored rows count as orphans, and those of a NOT VALID key are named' '
+	given "CREATE TABLE p (k int PRIMARY KEY); INSERT INTO p VALUES (1), (2); CREATE TABLE t (k int PRIMARY KEY, a int REFERENCES p, b int);
+		ALTER TABLE t ADD FOREIGN KEY (b) REFERENCES p NOT VALID; INSERT INTO t VALUES (1, 1, 2)" &&
+	pg "TRUNCATE t" -c "SET session_replication_role = replica" -c "INSERT INTO t VALUES (9, 9, 9)" && undo truncate 2>err && ! grep parents err &&
+	pg "TRUNCATE t" -c "SET session_replication_role = replica" -c "INSERT INTO t VALUES (9, 9, 9)" -c "DELETE FROM p WHERE k = 2" &&
+	undo truncate 2>err && grep "table p lacks the parents of 1 restored rows of table t" err && test "$(pg "SELECT count(*) FROM t")" = 2
+'
+
 test_expect_success 'a type returns, then the copy of its column, and the view once the column is there' '
 	given "CREATE TYPE e AS ENUM (\$\$a\$\$); CREATE TABLE t (k int PRIMARY KEY, e e); INSERT INTO t VALUES (1, \$\$a\$\$); CREATE VIEW v AS SELECT e FROM t;
 		CREATE MATERIALIZED VIEW m AS SELECT e FROM t" &&

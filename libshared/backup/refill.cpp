@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <map>
 #include <optional>
 #include <ranges>
 #include <set>
@@ -30,16 +31,19 @@ class NoRows final : public sql::RowSink {
   Result<void> row(std::span<const sql::ValueView>) override { return {}; }
 };
 
-/// Collects the keys in the rows of PRAGMA foreign_key_check.
+/// How many rows of a table violate each of its foreign keys. The key that was declared last has the number 0.
+using Violations = std::map<int64_t, int64_t>;
+
+/// Counts the rows of PRAGMA foreign_key_check.
 class ViolatedKeys final : public sql::RowSink {
  public:
   Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
   Result<void> row(std::span<const sql::ValueView> values) override {
-    numbers.insert(std::get<int64_t>(values[3]));
+    ++counts[std::get<int64_t>(values[3])];
     return {};
   }
 
-  std::set<int64_t> numbers;
+  Violations counts;
 };
 
 bool overwrites(sql::KeyAction action) { return action == sql::KeyAction::set_null || action == sql::KeyAction::set_default; }
@@ -333,7 +337,7 @@ class Refill {
 
   Result<Refilled> insert() {
     if (auto set = session_.mind(true, false); !set) return std::unexpected(set.error());
-    auto done = run_all({"PRAGMA ignore_check_constraints = ON"});  // only those that are NOT VALID, which older rows may violate
+    auto done = run_all({"PRAGMA ignore_check_constraints = ON"});  // only those that rows violated when they were added
     for (auto rows = saved_.begin(); done && rows != saved_.end(); ++rows) done = run_all(rows->selection_texts(job_.exact));
     if (done) done = run_all({"BEGIN", "PRAGMA defer_foreign_keys = ON"});
     for (auto rows = saved_.begin(); done && rows != saved_.end(); ++rows) done = rows->check_rowids(session_);
@@ -343,14 +347,21 @@ class Refill {
       if (done && job_.exact) done = check_replaced(rows);
     if (!done) return std::unexpected(done.error());
     uint64_t count = 0, bytes = 0;
+    const auto added = [&](const SavedRows& rows, const Result<uint64_t>& changes) -> Result<void> {
+      return changes.transform([&](uint64_t more) { count += more, bytes += more * rows.mean_bytes(); });
+    };
+    // Tables with a NOT VALID key come last, so that parents which return do not hide new orphans from the counts.
+    std::vector<std::pair<const SavedRows*, Violations>> unchecked;
     for (const SavedRows& rows : filled()) {
-      const auto changes = insert(rows);
-      if (!changes) return std::unexpected(changes.error());
-      count += *changes;
-      bytes += *changes * rows.mean_bytes();
+      if (!has_only_valid_keys(rows)) unchecked.emplace_back(&rows, Violations{});
+      else if (done) done = added(rows, run(rows.insert_text()));
     }
-    for (const std::string& table : unchecked_)
-      if (done) done = check_valid_keys(table);
+    for (auto& [rows, before] : unchecked)
+      if (done) done = violations_in(rows->table()).transform([&](Violations found) { before = std::move(found); });
+    for (const auto& [rows, before] : unchecked)
+      if (done) done = added(*rows, insert_unchecked(*rows));
+    for (const auto& [rows, before] : unchecked)
+      if (done) done = check_keys(rows->table(), before);
     if (!done) return std::unexpected(done.error());
     if (count > 0) job_.before_commit(bytes);
     std::vector<std::string> statements;
@@ -394,29 +405,42 @@ class Refill {
     return {saved_.begin(), saved_.begin() + std::ssize(job_.tables)};
   }
 
-  /// Rows that are older than a NOT VALID key may violate it. Keys are waived only all together, so the others are checked afterwards.
-  Result<uint64_t> insert(const SavedRows& rows) {
+  bool has_only_valid_keys(const SavedRows& rows) const {
     const auto schema = session_.present_schema();
     const sql::Table* const table = schema->find_table(rows.table());
-    const auto is_valid = [](const auto& key) { return key.valid; };
-    if (table == nullptr || std::ranges::all_of(descriptor_of(*table).foreign_keys, is_valid)) return run(rows.insert_text());
+    return table == nullptr || std::ranges::all_of(descriptor_of(*table).foreign_keys, [](const auto& key) { return key.valid; });
+  }
+
+  /// Rows that are older than a NOT VALID key may violate it. Keys are waived only all together, so check_keys() must follow.
+  Result<uint64_t> insert_unchecked(const SavedRows& rows) {
     if (auto set = session_.mind(false, false); !set) return std::unexpected(set.error());
-    unchecked_.push_back(table->name);
     auto changes = run(rows.insert_text());
     const auto set = session_.mind(true, false);
     return set || !changes ? changes : std::unexpected(set.error());
   }
 
-  Result<void> check_valid_keys(const std::string& name) {
+  Result<Violations> violations_in(const std::string& table) {
     ViolatedKeys violated;
+    const auto done = session_.execute(fmt::format("PRAGMA foreign_key_check({})", sql::quote_name(table)), {}, violated);
+    return done ? Result<Violations>{std::move(violated.counts)} : std::unexpected(done.error().error);
+  }
+
+  /// Only the restored rows count: the table may have had orphans `before`.
+  Result<void> check_keys(const std::string& name, Violations before) {
+    auto after = violations_in(name);
+    if (!after) return std::unexpected(after.error());
     const auto schema = session_.present_schema();
-    const auto done = session_.execute(fmt::format("PRAGMA foreign_key_check({})", sql::quote_name(name)), {}, violated);
-    if (!done) return std::unexpected(done.error().error);
     const sql::Table* const table = schema->find_table(name);
     if (table == nullptr) return fail(Code::conflict, "table " + name + " has been renamed or dropped meanwhile", "try again");
-    int64_t number = 0;  // the key that was declared last has 0
-    for (const auto& key : descriptor_of(*table).foreign_keys | std::views::reverse)
-      if (violated.numbers.contains(number++) && key.valid) return std::unexpected(lacks_parents(name, key.parent));
+    for (const auto [number, key] : descriptor_of(*table).foreign_keys | std::views::reverse | std::views::enumerate) {
+      const int64_t added = (*after)[number] - before[number];
+      if (added <= 0) continue;
+      if (key.valid) return std::unexpected(lacks_parents(name, key.parent));
+      warnings_.push_back(
+          fmt::format("warning: table {} lacks the parents of {} restored rows of table {}, which a NOT VALID key allows: "
+                      "if they were deleted too, restore them with --table",
+                      key.parent, added, name));
+    }
     return {};
   }
 
@@ -466,7 +490,6 @@ class Refill {
   std::deque<SavedRows> saved_;
   std::vector<std::string> warnings_;
   std::vector<std::string> lacks_;
-  std::vector<std::string> unchecked_;  // the tables that have got rows without regard to their foreign keys
 };
 
 }  // namespace
