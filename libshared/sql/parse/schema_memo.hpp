@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "env/yield.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::sql {
@@ -19,6 +20,7 @@ class SchemaMemo {
 
   /// `make()` returns a shared pointer, which may be nullptr, and must not suspend.
   std::shared_ptr<const Kept> of(const Key& key, const auto& make) const {
+    const env::YieldScope undivided{nullptr};  // another fiber of this thread would wait for the mutex for ever
     const std::scoped_lock lock{mutex_};
     for (const auto& [known, value] : entries_)
       if (known == key) return value;
