@@ -57,7 +57,7 @@ std::vector<std::string> decode_note(const ParsedStatement& s) {
 /// Releases before 0.3 have the function's steps in the body. The name tells such a trigger from a user's with a comment.
 bool is_named_for_function(const ParsedStatement& s) {
   constexpr std::array<std::string_view, 3> endings{", insert", ", update", ", delete"};
-  return !s.head.object.empty() &&
+  return !s.head.object.empty() && s.head.object.back().contains(" on ") &&
          std::ranges::any_of(endings, [&](std::string_view ending) { return s.head.object.back().ends_with(ending); });
 }
 
