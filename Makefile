@@ -421,7 +421,7 @@ dist: $(PINNED_SQLITE) tuned build/multi-call
 	$(Q)install $(SERVERS:%=bin/%) $(STAGED)/bin
 	$(Q)install -m 644 $(PINNED_SQLITE) $(STAGED)/lib/ddb
 	$(Q)set -e; cp build/multi-call $(BUILD)/dist; for tool in $(MULTI_CALL); do ln -f $(BUILD)/dist/multi-call $(STAGED)/bin/ddb-$$tool; done
-	$(call say,DIST,$(ARCHIVE)) scripts/dist $(STAGED) $(ARCHIVE) && rm -r $(BUILD)/dist
+	$(call say,DIST,$(ARCHIVE)) CXX='$(CXX)' scripts/dist $(STAGED) $(ARCHIVE) && rm -r $(BUILD)/dist
 
 # Packages for the Debian release of this machine, in build/: ddb has the programs, ddb-server what a machine needs to serve.
 .PHONY: deb
