@@ -59,12 +59,12 @@ fi
 
 if [ -n "${DDB_TEST_LINK-}" ] && package=$(node -p 'require.resolve("better-sqlite3/package.json")' 2>/dev/null); then
 	test_expect_success 'better-sqlite3' '
-		mkdir node_modules && cp -R "${package%/*}" node_modules && echo "{}" >package.json &&
+		mkdir node_modules && cp -R "${package%/*}" "${package%/*/*}/node-addon-api" node_modules && echo "{}" >package.json &&
 		npm_config_offline=true npm_config_nodedir=$(node -p "path.resolve(process.execPath, \"../..\")") recipe "Node.js: better" &&
 		test "$(node app.js app.db 2>&1)" = NODE
 	'
 else
-	test_skip 'better-sqlite3' 'set DDB_TEST_LINK, npm install --ignore-scripts better-sqlite3@12, and set NODE_PATH'
+	test_skip 'better-sqlite3' 'set DDB_TEST_LINK, npm install --ignore-scripts better-sqlite3, and set NODE_PATH'
 fi
 
 if [ -n "${DDB_TEST_LINK-}" ] && command -v go >/dev/null && [ -d /usr/share/gocode/src/github.com/mattn/go-sqlite3 ]; then
