@@ -52,6 +52,8 @@ ifneq ($(STATIC),)
 PROGRAM_LIBS := -Wl,--as-needed,-Bstatic $(ALLOCATOR:=_pic) $(SMALL_LIBS) -Wl,-Bdynamic $(SHARED_LIBS) -static-libstdc++ -static-libgcc
 # ICU brings a libstdc++ of its own, which must share no variables with this one.
 PROGRAM_LIBS += -Wl,--exclude-libs,libstdc++.a
+# That library may come with ten megabytes of debugging information.
+PROGRAM_LIBS += $(if $(filter -g%,$(CXXFLAGS)),,-Xlinker --strip-debug)
 # See libshared/net/loop.cpp.
 PROGRAM_LIBS += -Wl,--wrap=_ZdlPv
 else
@@ -403,24 +405,31 @@ install: all $(filter tuned sqlite,$(MAKECMDGOALS))
 html:
 	$(call say,HTML,$(BUILD)/html/index.html) rm -rf $(BUILD)/html && scripts/render-manual $(BUILD)/html
 
-# In the archive, these tools are one file (tools/multi-call).
+# In the archive, each of these groups is one file (tools/multi-call). The second loads libcurl and libpq, which takes time.
 MULTI_CALL := changes console dump migrate split sqlite status
+MULTI_CALL_REMOTE := backup bench move
 $(BUILD)/tools/ddb-%.renamed: $(BUILD)/tools/ddb-%.o
 	$(Q)objcopy --redefine-sym main=$(firstword $(subst ., ,$*))_main $< $@
 
-$(BUILD)/multi-call: $(patsubst %.o,%.renamed,$(call objects,$(MULTI_CALL:%=tools/ddb-%))) $(call objects,tools/multi-call) $(EXTRA) $(IN_PROGRAMS)
+multi_call_of = $(patsubst %.o,%.renamed,$(call objects,$(1:%=tools/ddb-%))) $(call objects,tools/multi-call) $(EXTRA) $(IN_PROGRAMS)
+$(BUILD)/multi-call: $(call multi_call_of,$(MULTI_CALL))
+$(BUILD)/multi-call-remote: $(call multi_call_of,$(MULTI_CALL_REMOTE))
+$(BUILD)/multi-call-remote: PROGRAM_LIBS += $(BUCKET_LIBS) -lpq
+$(BUILD)/multi-call $(BUILD)/multi-call-remote:
 	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -s -o $@ $^ $(PROGRAM_LIBS)
 
 # One relocatable archive, in build/, with the libraries that the programs load. The servers keep their symbols.
 VERSION := $(shell sed -n 's/.*program_version = "\(.*\)";/\1/p' libshared/proto/version.hpp)
 ARCHIVE := $(BUILD)/ddb-$(VERSION)-linux-$(shell uname -m).tar.gz
 STAGED  := $(BUILD)/dist/ddb-$(VERSION)
-dist: $(PINNED_SQLITE) tuned build/multi-call
+dist: $(PINNED_SQLITE) tuned build/multi-call build/multi-call-remote
 	$(Q)rm -rf $(STAGED)
 	$(Q)$(MAKE) --silent -o all install DESTDIR= PREFIX=$(STAGED)
 	$(Q)install $(SERVERS:%=bin/%) $(STAGED)/bin
 	$(Q)install -m 644 $(PINNED_SQLITE) $(STAGED)/lib/ddb
 	$(Q)set -e; cp build/multi-call $(BUILD)/dist; for tool in $(MULTI_CALL); do ln -f $(BUILD)/dist/multi-call $(STAGED)/bin/ddb-$$tool; done
+	$(Q)set -e; cp build/multi-call-remote $(BUILD)/dist; for tool in $(MULTI_CALL_REMOTE); do \
+	  ln -f $(BUILD)/dist/multi-call-remote $(STAGED)/bin/ddb-$$tool; done
 	$(call say,DIST,$(ARCHIVE)) CXX='$(CXX)' scripts/dist $(STAGED) $(ARCHIVE) && rm -r $(BUILD)/dist
 
 # Packages for the Debian release of this machine, in build/: ddb has the programs, ddb-server what a machine needs to serve.
