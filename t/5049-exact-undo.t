@@ -134,9 +134,17 @@ test_expect_success 'rows return that are older than a NOT VALID constraint, whi
 test_expect_success 'only the restored rows count as orphans, and those of a NOT VALID key are named' '
 	given "CREATE TABLE p (k int PRIMARY KEY); INSERT INTO p VALUES (1), (2); CREATE TABLE t (k int PRIMARY KEY, a int REFERENCES p, b int);
 		ALTER TABLE t ADD FOREIGN KEY (b) REFERENCES p NOT VALID; INSERT INTO t VALUES (1, 1, 2)" &&
-	pg "TRUNCATE t" -c "SET session_replication_role = replica" -c "INSERT INTO t VALUES (9, 9, 9)" && undo truncate 2>err && ! grep parents err &&
+	pg "TRUNCATE t" -c "SET session_replication_role = replica" -c "INSERT INTO t VALUES (9, 9, 9)" && undo truncate 2>err && ! grep "NOT VALID" err &&
 	pg "TRUNCATE t" -c "SET session_replication_role = replica" -c "INSERT INTO t VALUES (9, 9, 9)" -c "DELETE FROM p WHERE k = 2" &&
-	undo truncate 2>err && grep "table p lacks the parents of 1 restored rows of table t" err && test "$(pg "SELECT count(*) FROM t")" = 2
+	undo truncate 2>err && grep "warning: table t refers to rows that table p lacks" err && test "$(pg "SELECT count(*) FROM t")" = 2
+'
+
+test_expect_success 'a parent that returns to its own table hides no orphan' '
+	given "CREATE TABLE t (k int PRIMARY KEY, boss int); INSERT INTO t VALUES (1, NULL), (2, 1), (3, 99);
+		ALTER TABLE t ADD FOREIGN KEY (boss) REFERENCES t ON DELETE SET NULL NOT VALID" &&
+	ddb-backup incr --rate 0 saved && pg "DELETE FROM t WHERE k <> 2" &&
+	ddb-backup restore saved --database "$database" --table t --missing --exact 2>err && grep "warning: table t refers to rows that table t lacks" err &&
+	state | test_cmp expected -
 '
 
 test_expect_success 'a type returns, then the copy of its column, and the view once the column is there' '

@@ -308,6 +308,9 @@ Error lacks_parents(const std::string& child, const std::string& parent) {
           "no row was added: name the tables that these rows refer to as well, with --table"};
 }
 
+/// The tables that get rows without regard to their foreign keys, and their violations before that.
+using Unchecked = std::vector<std::pair<const SavedRows*, Violations>>;
+
 class Refill {
  public:
   Refill(sql::Session& session, const RefillJob& job) : session_{session}, job_{job} {
@@ -350,8 +353,8 @@ class Refill {
     const auto added = [&](const SavedRows& rows, const Result<uint64_t>& changes) -> Result<void> {
       return changes.transform([&](uint64_t more) { count += more, bytes += more * rows.mean_bytes(); });
     };
-    // Tables with a NOT VALID key come last, so that parents which return do not hide new orphans from the counts.
-    std::vector<std::pair<const SavedRows*, Violations>> unchecked;
+    // Tables with a NOT VALID key come last, so that their orphans are counted once the other parents have returned.
+    Unchecked unchecked;
     for (const SavedRows& rows : filled()) {
       if (!has_only_valid_keys(rows)) unchecked.emplace_back(&rows, Violations{});
       else if (done) done = added(rows, run(rows.insert_text()));
@@ -361,7 +364,7 @@ class Refill {
     for (const auto& [rows, before] : unchecked)
       if (done) done = added(*rows, insert_unchecked(*rows));
     for (const auto& [rows, before] : unchecked)
-      if (done) done = check_keys(rows->table(), before);
+      if (done) done = check_keys(rows->table(), before, unchecked);
     if (!done) return std::unexpected(done.error());
     if (count > 0) job_.before_commit(bytes);
     std::vector<std::string> statements;
@@ -425,21 +428,22 @@ class Refill {
     return done ? Result<Violations>{std::move(violated.counts)} : std::unexpected(done.error().error);
   }
 
-  /// Only the restored rows count: the table may have had orphans `before`.
-  Result<void> check_keys(const std::string& name, Violations before) {
+  /// The orphans that the table had `before` are excused, unless their parents may have returned since, which would hide new ones.
+  Result<void> check_keys(const std::string& name, Violations before, const Unchecked& unchecked) {
     auto after = violations_in(name);
     if (!after) return std::unexpected(after.error());
     const auto schema = session_.present_schema();
     const sql::Table* const table = schema->find_table(name);
     if (table == nullptr) return fail(Code::conflict, "table " + name + " has been renamed or dropped meanwhile", "try again");
     for (const auto [number, key] : descriptor_of(*table).foreign_keys | std::views::reverse | std::views::enumerate) {
-      const int64_t added = (*after)[number] - before[number];
-      if (added <= 0) continue;
+      const auto is_parent = [&](const auto& one) { return sql::same_name(one.first->table(), key.parent); };
+      const int64_t excused = std::ranges::any_of(unchecked, is_parent) ? 0 : before[number];
+      if ((*after)[number] <= excused) continue;
       if (key.valid) return std::unexpected(lacks_parents(name, key.parent));
       warnings_.push_back(
-          fmt::format("warning: table {} lacks the parents of {} restored rows of table {}, which a NOT VALID key allows: "
-                      "if they were deleted too, restore them with --table",
-                      key.parent, added, name));
+          fmt::format("warning: table {} refers to rows that table {} lacks, which its NOT VALID key allows: "
+                      "if the backup has them, --missing restores them",
+                      name, key.parent));
     }
     return {};
   }
