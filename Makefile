@@ -416,7 +416,7 @@ $(BUILD)/multi-call: $(call multi_call_of,$(MULTI_CALL))
 $(BUILD)/multi-call-remote: $(call multi_call_of,$(MULTI_CALL_REMOTE))
 $(BUILD)/multi-call-remote: PROGRAM_LIBS += $(BUCKET_LIBS) -lpq
 $(BUILD)/multi-call $(BUILD)/multi-call-remote:
-	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -s -o $@ $^ $(PROGRAM_LIBS)
+	$(call say,LINK,$@) $(CXX) $(ALL_CXXFLAGS) -o $@ $^ $(PROGRAM_LIBS) -Wl,--strip-all
 
 # One relocatable archive, in build/, with the libraries that the programs load. The servers keep their symbols.
 VERSION := $(shell sed -n 's/.*program_version = "\(.*\)";/\1/p' libshared/proto/version.hpp)

@@ -33,7 +33,8 @@ if [ -e "$ddb/lib/ddb/libddb-glibc.so" ] && command -v objdump >/dev/null; then
 	test_expect_success 'they need no more than glibc 2.34, and the servers have their symbols' '
 		{ objdump --private-headers "$ddb"/bin/* "$ddb"/lib/ddb/* || true; } >headers 2>/dev/null && grep -q "GLIBC_2[.]34" headers &&
 		! grep -E "GLIBC_2[.](3[5-9]|[4-9][0-9])|NEEDED +libstdc" headers &&
-		for name in route node oracle; do nm "$ddb/bin/ddb-$name" | grep -q " main$" || return; done
+		for name in route node oracle; do nm "$ddb/bin/ddb-$name" | grep -q " main$" || return; done &&
+		! nm "$ddb/bin/ddb-dump" "$ddb/bin/ddb-backup" 2>/dev/null | grep -q " main$"
 	'
 else
 	test_skip 'they need no more than glibc 2.34' 'make the archive on Debian 12, and install binutils'
