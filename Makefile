@@ -7,9 +7,10 @@ V       ?= 0
 
 CXX      ?= g++
 CXXFLAGS ?= -O2
-# g++ warns wrongly of values of std::expected that are not set, and of pointers to the temporaries of a conditional expression.
-# Debian's Abseil includes <ciso646>, which has a #warning.
-WARNINGS := -Wall -Wextra -Wshadow -Wno-maybe-uninitialized -Wno-cpp $(if $(findstring clang,$(CXX)),,-Wdangling-pointer=1)
+# g++ warns wrongly of overflows in Asio, of values of std::expected that are not set, and of pointers to the temporaries of a
+# conditional expression. Debian's Abseil includes <ciso646>, which has a #warning.
+WARNINGS := -Wall -Wextra -Wshadow -Wno-array-bounds -Wno-restrict -Wno-stringop-overflow -Wno-stringop-overread \
+  -Wno-maybe-uninitialized -Wno-cpp $(if $(findstring clang,$(CXX)),,-Wdangling-pointer=1)
 # scripts/check sets this to -Werror. The warnings of a newer compiler must not stop a user.
 WERROR ?=
 # The same objects make programs and a shared library; with these options they are no slower for it.
