@@ -98,6 +98,7 @@ Environment Environment::of_process() {
     return opened ? opened->read(setting_bytes_max).value_or("") : "";
   };
   const auto run = [](const std::string& command) -> std::string {
+    // NOLINTNEXTLINE(bugprone-command-processor): the setting is a command of the user
     FILE* const pipe = ::popen(("exec </dev/null; " + command).c_str(), "re");
     if (pipe == nullptr) return "";
     std::string text(setting_bytes_max, '\0');

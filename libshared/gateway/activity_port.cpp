@@ -65,7 +65,7 @@ void ActivityPort::accept(net::ConnectionPtr connection) {
     if (request == nullptr) return;
     const Reply reply = [weak = std::weak_ptr{*link}, id = request->id](Result<Bytes> told) {
       if (const auto open = weak.lock())
-        open->send(proto::ClientReply{id, codec::encode(told ? PortAnswer{*std::move(told)} : PortAnswer{told.error()})});
+        open->send(proto::ClientReply{id, codec::encode(told ? PortAnswer{*told} : PortAnswer{told.error()})});
     };
     allowed ? answer(request->body, is_member, reply)
             : reply(fail(Code::refused, "that takes the certificate of a gateway or an operator"));

@@ -32,6 +32,7 @@ class FragmentClient::Run {
       : client_{client}, workers_{std::move(workers)}, schedule_{std::move(schedule)}, fragments_{fragments}, output_{output} {}
   Run(const Run&) = delete;
   Run& operator=(const Run&) = delete;
+  // NOLINTNEXTLINE(bugprone-exception-escape): encoding throws only for gigabytes, and this request is an id
   ~Run() {
     for (const auto& [id, assignment] : running_) send({FragmentRequest::Kind::cancel, id});
   }

@@ -27,6 +27,7 @@ namespace {
 
 using queries::Stored;
 
+// NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): nodes belong to their tree
 const Node& without_cast(const Node& node) { return node.is("TypeCast") ? node["arg"] : node; }
 
 /// A constant or an ARRAY of constants, with at most one cast each.

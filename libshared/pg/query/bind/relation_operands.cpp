@@ -33,8 +33,7 @@ Value as_stored_relation(Binder& binder, Value value) {
   if (value.type() == dynamic || value.form == Form::null || binder.context.is_stored() || binder.context.is_loose())
     return value;
   const bool is_name = value.type() == oid::unknown || is_string(value.type());
-  return call("pg_relation_name", dynamic,
-              {is_name ? found_by_path(binder, std::move(value)) : convert(binder, std::move(value), regclass)});
+  return call("pg_relation_name", dynamic, {is_name ? found_by_path(binder, value) : convert(binder, value, regclass)});
 }
 
 }  // namespace ddb::pg::queries
