@@ -4,7 +4,7 @@
 #include <optional>
 #include <set>
 
-#include "sql/parse/declared_columns.hpp"
+#include "sql/bind/comparison_traits.hpp"
 #include "sql/row/column_types.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/rows.hpp"

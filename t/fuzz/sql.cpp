@@ -2,7 +2,8 @@
 #include <string_view>
 
 #include "fuzz/fuzz.hpp"
-#include "sql/optimize/query_blocks.hpp"
+#include "sql/bind/resolver.hpp"
+#include "sql/condition/comparison.hpp"
 #include "sql/parse/assignments.hpp"
 #include "sql/parse/decimal_results.hpp"
 #include "sql/parse/explicit_collations.hpp"
@@ -17,6 +18,7 @@
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
+#include "sql/tree/replacements.hpp"
 
 using namespace ddb;
 using namespace ddb::sql;
@@ -89,14 +91,18 @@ void check_descriptors(std::string_view text) {
 }
 
 void check_tree(const ParsedStatement& s, const Schema& schema) {
-  const Syntax syntax{s};
-  for (const SyntaxNode& node : syntax.tree().nodes()) {
-    const TokenSpan around = node.parent != nullptr ? node.parent->span : syntax.all();
+  const VisibleRelations names{schema};
+  Resolver resolver{s, names};
+  Replacements changes{s};
+  for (const SyntaxNode& node : s.tree().nodes()) {
+    const TokenSpan around = node.parent != nullptr ? node.parent->span : s.all();
     DDB_ASSERT(!node.span.empty() && node.span.first >= around.first && node.span.last <= around.last);
-    (void)syntax.comparison(node.span);
+    (void)Comparison::of(s, node);
+    (void)resolver.resolve(node);
+    if (node.is(NodeKind::query)) (void)resolver.columns().of(node), (void)resolver.is_closed(node);
+    if (node.is(NodeKind::literal)) changes.replace(node, {s, node});
   }
-  const optimize::Names names{schema, [](std::string_view) { return false; }};
-  (void)optimize::QueryBlocks{syntax, names};
+  if (s.tree().root() != nullptr) DDB_ASSERT(changes.statement()->tree().nodes().size() == s.tree().nodes().size());
   (void)take_apart(s, schema, "totals");
   (void)first_rows_of(s, schema);
   for (const TokenSpan set : set_lists(s, s.head.dml)) (void)set_terms(s, set);

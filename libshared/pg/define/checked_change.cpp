@@ -14,6 +14,7 @@
 #include "pg/type/list_text.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/access/harmless_conditions.hpp"
+#include "sql/bind/scopes.hpp"
 #include "sql/parse/assignments.hpp"
 #include "sql/parse/function_traits.hpp"
 #include "sql/parse/head.hpp"

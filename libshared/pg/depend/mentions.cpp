@@ -8,6 +8,7 @@
 #include "pg/parse/tree.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
+#include "sql/bind/scopes.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/parse/written_names.hpp"

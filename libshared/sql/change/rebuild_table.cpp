@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <set>
 
+#include "sql/bind/comparison_traits.hpp"
 #include "sql/change/add_primary_key.hpp"
 #include "sql/numbering/sequence.hpp"
-#include "sql/parse/declared_columns.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"

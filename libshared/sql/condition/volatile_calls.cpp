@@ -44,7 +44,7 @@ bool fails_with(sqlite3* db, const std::string& sql, Cause cause) {
 }
 
 /// The tables that the span names have such a column, and it is TEXT in all of them.
-bool is_text_column(const Syntax& s, TokenSpan span, const Schema& schema, std::string_view name) {
+bool is_text_column(const ParsedStatement& s, TokenSpan span, const Schema& schema, std::string_view name) {
   bool found = false;
   for (const size_t relation : relations_within(s, span)) {
     const Table* const table = schema.find_table(s.name(relation));
@@ -77,12 +77,6 @@ struct VolatileCalls::ReadView {
 VolatileCalls::VolatileCalls(sqlite3* db, const Schema& schema, const ParsedStatement& s) : db_{db}, schema_{schema}, s_{s} {}
 
 VolatileCalls::~VolatileCalls() = default;
-
-const Syntax& VolatileCalls::syntax() {
-  (void)s_.tree();  // so that the copy shares it
-  if (!syntax_) syntax_ = std::make_unique<Syntax>(s_);
-  return *syntax_;
-}
 
 bool VolatileCalls::is_call(size_t token) {
   const bool is_operator = s_.is(token, "REGEXP") || s_.is(token, "MATCH") || s_.is(token, "LIKE") || s_.is(token, "GLOB");
@@ -189,7 +183,7 @@ bool VolatileCalls::varies(TokenSpan span) {
 
 /// Or it may be. SQLite tells, by what it misses when the query stands alone.
 bool VolatileCalls::is_correlated(TokenSpan query) {
-  const Syntax& s = syntax();
+  const ParsedStatement& s = s_;
   std::string text;
   const auto add = [&](TokenSpan span) {
     Edits edits{s.text};
@@ -212,13 +206,12 @@ bool VolatileCalls::has_affinity(const SyntaxNode& value) {
   const SyntaxNode& select = value[0][0];
   if (!select.is(NodeKind::select) || select[0][0].is(NodeKind::star)) return true;
   const SyntaxNode& result = select[0][0][0];
-  return result.is(NodeKind::column) ? !is_text_column(syntax(), value.span, schema_, s_.name(result.token))
-                                     : has_affinity(result);
+  return result.is(NodeKind::column) ? !is_text_column(s_, value.span, schema_, s_.name(result.token)) : has_affinity(result);
 }
 
 /// `side` is compared with each of `others`. `seeks`: in a way that a key can serve without SQLite's own check.
 std::string VolatileCalls::marks_for(const SyntaxNode& side, const std::vector<const SyntaxNode*>& others, bool seeks) {
-  const Syntax& s = syntax();
+  const ParsedStatement& s = s_;
   std::vector<TokenSpan> columns;
   add_compared_columns(side, columns);
   if (columns.empty() || std::ranges::all_of(others, [&](const SyntaxNode* one) { return operand(*one) == Operand::stable; }))
@@ -233,7 +226,7 @@ std::string VolatileCalls::marks_for(const SyntaxNode& side, const std::vector<c
       const bool is_list = other->parent->is(NodeKind::in) && other->is(NodeKind::row);
       const int flags =
           (is_list || operand(*other) == Operand::no_affinity || !has_affinity(*other) ? VolatileMark::no_affinity : 0) |
-          (s.references(other->span).empty() ? 0 : VolatileMark::joins) | (seeks ? 0 : VolatileMark::each_row);
+          (has_references(s, other) ? VolatileMark::joins : 0) | (seeks ? 0 : VolatileMark::each_row);
       marks += fmt::format("\"{}\"({}, {}) AND ", internal::volatile_function, s.cut(column), flags);
     }
   }
@@ -241,8 +234,8 @@ std::string VolatileCalls::marks_for(const SyntaxNode& side, const std::vector<c
 }
 
 std::string VolatileCalls::marks_for(const SyntaxNode& term) {
-  const Syntax& s = syntax();
-  if (s.is_call_of(term.span, {"likely", "unlikely", "likelihood"}) && !term.children.empty()) {
+  const ParsedStatement& s = s_;
+  if (is_call_of(s, term, {"likely", "unlikely", "likelihood"}) && !term.children.empty()) {
     std::string marks;
     for (const SyntaxNode* const inner : term[0].operands(NodeKind::conjunction)) marks += marks_for(*inner);
     return marks;

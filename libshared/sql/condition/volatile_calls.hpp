@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sql/condition/syntax.hpp"
+#include "sql/condition/comparison.hpp"
 #include "sql/parse/rewriter.hpp"
 
 struct sqlite3;
@@ -49,7 +49,6 @@ class VolatileCalls {
   /// In the order in which they outweigh each other.
   enum class Operand : uint8_t { stable, no_affinity, any_affinity };
 
-  const Syntax& syntax();
   bool is_call(size_t token);
   bool names(TokenSpan span, std::string_view source) const;
   VolatileCalls* view_at(size_t token);
@@ -67,7 +66,6 @@ class VolatileCalls {
   sqlite3* db_;
   const Schema& schema_;
   const ParsedStatement& s_;
-  std::unique_ptr<Syntax> syntax_;  // once it is needed
   std::vector<Named> results_, common_tables_;
   bool has_names_ = false;
   struct ReadView;

@@ -106,13 +106,13 @@ const char* BatchRunner::obstacle() {
     return "it calls a volatile function";
   if (locks_ != env::LockMode::none) return "it locks rows";
   if (stack_.frame().with != nullptr) return "its WITH changes rows";  // SN3
-  if (plan_.variants->editable_text() == nullptr) return "its text cannot be rewritten";
+  if (plan_.variants->editable_tree() == nullptr) return "its text cannot be rewritten";
   return nullptr;
 }
 
 BatchRunner::Choice BatchRunner::make(const optimize::Knowledge& knowledge) {
   static std::atomic<uint64_t> outputs = 0;
-  auto planned = report::plan_report(*plan_.variants->editable_text(), knowledge,
+  auto planned = report::plan_report(plan_.variants->editable_tree(), knowledge,
                                      {.output = hidden_name(fmt::format("$batches{}", ++outputs)),
                                       .context = settings_.options.fragment_context,
                                       .weighs_costs = mode_ != BatchMode::force,
@@ -155,7 +155,7 @@ std::shared_ptr<PreparedReport> BatchRunner::choose() {
   if (!statistics) return nullptr;
   if (why != nullptr) return note_reason(why);
   renew_plan(*std::move(statistics));
-  const optimize::Names names = work_.optimizer().names();
+  const VisibleRelations names = work_.optimizer().names();
   const Choice choice =
       plan_.batches->find_or_make({work_.db(), work_.tables(), work_.optimizer().functions(), names}, bound_.values,
                                   [this](const optimize::Knowledge& knowledge) { return make(knowledge); });

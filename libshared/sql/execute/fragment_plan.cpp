@@ -22,13 +22,7 @@ FragmentPlan::Choice FragmentPlan::make(const optimize::Connection& connection, 
   const auto refused = [](const Error& why) {
     return std::unexpected("SQLite refuses their text: " + without_drawn(why.message));
   };
-  // ?1 IS NULL OR id = ?1 reads one row, and (j AND x) OR (j AND y) is a join.
-  std::optional<optimize::Rewrite> rewrite{std::in_place, *plan.variants->editable_text(), knowledge};
-  for (optimize::Rule* const rule : {optimize::fold_conditions, optimize::add_implied_conditions, optimize::turn_semi_joins}) {
-    for (const optimize::Block& block : rewrite->blocks.all()) rule(*rewrite, block);
-    if (rewrite->changed()) rewrite.emplace(rewrite->result(), knowledge);
-  }
-  auto texts = optimize::split_query(*rewrite, options);
+  auto texts = optimize::split_query(plan.variants->editable_tree(), knowledge, options);
   if (!texts) return std::unexpected(texts.error());
   auto split = std::make_shared<Split>();
   for (optimize::SplitSelect& one : texts->selects) {

@@ -28,7 +28,7 @@ class FragmentPlan {
     std::deque<Select> selects;
     Plan merge;
   };
-  using Choice = optimize::Splittable<std::shared_ptr<Split>>;
+  using Choice = Splittable<std::shared_ptr<Split>>;
 
   FragmentPlan(sqlite3* db, optimize::StatisticsByTable statistics) : choices_{db, std::move(statistics)} {}
 

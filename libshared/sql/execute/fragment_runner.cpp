@@ -75,7 +75,7 @@ const char* FragmentRunner::obstacle() {
   if (locks_ != env::LockMode::none) return "it locks rows";
   if (txn_.draft() != nullptr || std::ranges::any_of(tables, is_changed)) return "its transaction has unsent writes";
   if (statistics_.size() < tables.size()) return "a table has no statistics yet";
-  if (plan_.variants->editable_text() == nullptr) return "its text cannot be rewritten";
+  if (plan_.variants->editable_tree() == nullptr) return "its text cannot be rewritten";
   if (!work_.uses(Mechanism::fragment_costs)) return nullptr;
   return plan_.first ? "the nodes find its first rows" : plan_.skips_totals ? "it reads few rows" : nullptr;
 }
@@ -84,7 +84,7 @@ FragmentPlan::Choice FragmentRunner::choose() {
   if (const char* const why = obstacle()) return std::unexpected(why);
   if (plan_.fragments == nullptr || plan_.fragments->statistics() != statistics_)
     plan_.fragments = std::make_shared<FragmentPlan>(work_.db(), statistics_);
-  const optimize::Names names = work_.optimizer().names();
+  const VisibleRelations names = work_.optimizer().names();
   auto choice = plan_.fragments->choose({work_.db(), work_.tables(), work_.optimizer().functions(), names}, plan_, bound_.values,
                                         {.context = settings_.options.fragment_context,
                                          .sums_integers = settings_.options.tells_decimals,

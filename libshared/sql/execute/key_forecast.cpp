@@ -18,7 +18,7 @@ namespace ddb::sql {
 /// Functions that return bool are false if the statement is not brief.
 class KeyForecast::Builder {
  public:
-  Builder(const Syntax& s, const Schema& schema, optimize::FunctionTraits& functions, KeyForecast& out)
+  Builder(const ParsedStatement& s, const Schema& schema, optimize::FunctionKinds& functions, KeyForecast& out)
       : s_{s}, schema_{schema}, functions_{functions}, out_{out} {
     number_parameters(s_, edits_);
   }
@@ -169,16 +169,16 @@ class KeyForecast::Builder {
     return out;
   }
 
-  const Syntax& s_;
+  const ParsedStatement& s_;
   const Schema& schema_;
-  optimize::FunctionTraits& functions_;
+  optimize::FunctionKinds& functions_;
   KeyForecast& out_;
   const std::vector<ParameterUse> uses_ = parameter_uses(s_);
   Edits edits_{s_.text};
 };
 
-std::optional<KeyForecast> KeyForecast::of(std::string_view sql, const Schema& schema, optimize::FunctionTraits& functions) {
-  const Syntax s{sql};
+std::optional<KeyForecast> KeyForecast::of(std::string_view sql, const Schema& schema, optimize::FunctionKinds& functions) {
+  const ParsedStatement s = parse_statement(sql);
   if (s.head.kind < StatementKind::select || s.head.kind > StatementKind::erase || s.tree().root() == nullptr)
     return std::nullopt;
   KeyForecast forecast;

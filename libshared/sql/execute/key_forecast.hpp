@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "sql/execute/upcoming.hpp"
-#include "sql/optimize/function_traits.hpp"
+#include "sql/optimize/function_kinds.hpp"
 #include "sql/parse/access.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/query.hpp"
@@ -33,7 +33,7 @@ struct ForecastKey {
 class KeyForecast {
  public:
   /// nullopt unless the statement is *brief*: it names all its rows by their primary keys, and neither waits nor calls a stored function.
-  static std::optional<KeyForecast> of(std::string_view sql, const Schema& schema, optimize::FunctionTraits& functions);
+  static std::optional<KeyForecast> of(std::string_view sql, const Schema& schema, optimize::FunctionKinds& functions);
 
   bool uses_tables() const { return uses_tables_; }
   /// Returns the keys that the known parameters tell.

@@ -16,14 +16,14 @@ Optimizer::Optimizer(sqlite3* db, ReadTables& tables, const Temporary& temporary
       [this](sqlite3_stmt* statement) { return optimize::derive_key_queries(statement, names(), functions_); });
 }
 
-optimize::Names Optimizer::names() const {
+VisibleRelations Optimizer::names() const {
   return {*tables_.schema(), [this](std::string_view name) { return temporary_.owns({}, name); }};
 }
 
 void Optimizer::choose(Plan& plan, const Run& run) {
   const bool defines = plan.kind > StatementKind::erase && plan.kind != StatementKind::explain;
   if (defines || (plan.variants && plan.variants->tables().empty())) return;
-  const optimize::Names known = names();
+  const VisibleRelations known = names();
   const optimize::Connection connection{db_, tables_, functions_, known};
   if (!plan.variants) {
     std::vector<Query*> queries{&plan.load, plan.source ? &plan.source : &plan.main};

@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
+#include "sql/bind/query_blocks.hpp"
 #include "sql/execute/plan.hpp"
-#include "sql/optimize/function_traits.hpp"
-#include "sql/optimize/query_blocks.hpp"
+#include "sql/optimize/function_kinds.hpp"
 #include "sql/read/read_table.hpp"
 #include "sql/statistics/statistics.hpp"
 
@@ -29,8 +29,8 @@ class Optimizer {
   void before_step(const Plan& plan, const Query& query);
 
   /// What names in FROM mean under the read tables' schema.
-  optimize::Names names() const;
-  optimize::FunctionTraits& functions() { return functions_; }
+  VisibleRelations names() const;
+  optimize::FunctionKinds& functions() { return functions_; }
 
   /// The open transaction has changed so many rows of the table.
   void note_changes(uint64_t table, uint64_t rows);
@@ -48,7 +48,7 @@ class Optimizer {
   ReadTables& tables_;
   const Temporary& temporary_;
   Statistics& statistics_;
-  optimize::FunctionTraits functions_;
+  optimize::FunctionKinds functions_;
   std::vector<Changed> changed_;  // by the open transaction
 };
 

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "sql/fragment/fragment.hpp"
+#include "sql/parse/node_search.hpp"
 #include "sql/read/read_plan.hpp"
 #include "sql/read/table_cache.hpp"
 
@@ -26,7 +27,7 @@ struct JoinedTables {
       const bool is_barrier = is_policy_barrier(rewrite, *source.query);
       if (is_barrier) std::ranges::copy(rewrite.estimator.of(*source.query).relations, std::back_inserter(all.relations));
       // An aggregate may rely on the order of a subquery.
-      if (is_barrier || rewrite.resolver.is_mergeable(*source.query))
+      if (is_barrier || rewrite.facts.is_mergeable(*source.query))
         add_sources(rewrite, *source.query, drives && source.query->order.empty());
     }
   }
@@ -44,7 +45,7 @@ bool is_looked_up(const Relation& relation) {
 
 double cost_of_subqueries(Rewrite& rewrite, const JoinedTables& joined, std::span<const TokenSpan> parts) {
   double cost = 0;
-  for (const Block& block : rewrite.blocks.all()) {
+  for (const Block& block : rewrite.blocks.selects()) {
     const bool is_run = std::ranges::any_of(parts, [&](TokenSpan part) { return contains(part, block.whole); });
     if (!is_run || std::ranges::count(joined.blocks, &block) > 0) continue;
     const Estimate& estimate = rewrite.estimator.of(block);
@@ -82,8 +83,8 @@ double choose_column(const Relation& relation, DrivingTable& driver) {
 }  // namespace
 
 bool is_policy_barrier(const Rewrite& rewrite, const Block& block) {
-  return !block.offset.empty() && rewrite.s.cut(block.limit) == "-1" && rewrite.s.cut(block.offset) == "0" && !block.distinct &&
-         !rewrite.resolver.aggregates(block);
+  return block.offset != nullptr && rewrite.text(block.limit) == "-1" && rewrite.text(block.offset) == "0" && !block.distinct &&
+         !rewrite.facts.aggregates(block);
 }
 
 Splittable<DrivingTable> choose_driving_table(Rewrite& rewrite, const Block& block, std::span<const TokenSpan> parts,

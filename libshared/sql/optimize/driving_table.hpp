@@ -4,7 +4,7 @@
 #include <span>
 
 #include "sql/fragment/column_cuts.hpp"
-#include "sql/optimize/block_splitter.hpp"
+#include "sql/optimize/fragment_part.hpp"
 
 namespace ddb::sql::optimize {
 

@@ -143,18 +143,20 @@ void Estimator::add_block(const Block& block, bool optional, bool pinned, Estima
       estimate.sampled &= found != statistics_.end();
       estimate.relations.push_back({&source, std::max(rows, 1.0), optional || source.optional, pinned || source.pinned});
       // USING mostly follows a foreign key, and finds one row.
-      if (block.merges_columns && source.on.empty() && &source != &block.sources.front() && !estimate.relations.back().optional)
+      if (block.merges_columns && source.on == nullptr && &source != &block.sources.front() &&
+          !estimate.relations.back().optional)
         estimate.join_share /= std::min(estimate.relations.front().rows, estimate.relations.back().rows);
-    } else if (source.query != nullptr && resolver_.is_mergeable(*source.query)) {
+    } else if (source.query != nullptr && facts_.is_mergeable(*source.query)) {
       add_block(*source.query, optional || source.optional, pinned || source.pinned, estimate);
     } else {
-      const bool is_lateral = source.is_function && !s_.references(source.item).empty();
+      const bool is_lateral = source.is_function() && has_references(s_, source.item);
       estimate.complete &= optional || source.optional || is_lateral;
     }
   }
   // The conditions of an outer join give hints, but remove no rows.
-  const auto add = [&](TokenSpan conditions, bool removes) {
-    Estimate ignored = removes || conditions.empty() ? Estimate{} : estimate;
+  const auto add = [&](const SyntaxNode* conditions, bool removes) {
+    if (conditions == nullptr) return;
+    Estimate ignored = removes ? Estimate{} : estimate;
     add_conditions(block, conditions, removes ? estimate : ignored);
     for (size_t i = 0; i < ignored.relations.size(); ++i) estimate.relations[i].joined = std::move(ignored.relations[i].joined);
   };
@@ -162,13 +164,13 @@ void Estimator::add_block(const Block& block, bool optional, bool pinned, Estima
   for (const Source& source : block.sources) add(source.on, !optional && !source.optional);
 }
 
-void Estimator::add_conditions(const Block& block, TokenSpan conditions, Estimate& estimate) {
+void Estimator::add_conditions(const Block& block, const SyntaxNode* conditions, Estimate& estimate) {
   std::vector<Bounds> ranges;
-  for (const TokenSpan condition : s_.conjuncts(conditions)) {
-    const auto comparison = s_.comparison(condition);
+  for (const SyntaxNode* const condition : conditions->operands(NodeKind::conjunction)) {
+    const auto comparison = Comparison::of(s_, *condition);
     if (comparison && add_comparison(block, *comparison, ranges, estimate)) continue;
     const auto mirrored = comparison ? comparison->mirrored() : std::nullopt;
-    if (!mirrored || !add_comparison(block, *mirrored, ranges, estimate)) add_other(block, condition, estimate);
+    if (!mirrored || !add_comparison(block, *mirrored, ranges, estimate)) add_other(block, *condition, estimate);
   }
   for (const Bounds& bounds : ranges) {
     restrict_to(estimate, bounds.column, raise_to(hints_of(bounds.column).range_share, range_share(bounds)));
@@ -180,17 +182,15 @@ void Estimator::add_conditions(const Block& block, TokenSpan conditions, Estimat
 bool Estimator::add_comparison(const Block& block, Comparison comparison, std::vector<Bounds>& ranges, Estimate& estimate) {
   using enum ConstraintOp;
   const ConstraintOp op = comparison.op;
-  for (TokenSpan* const side : {&comparison.left, &comparison.right}) {  // row values compare by their first elements
-    const bool is_row =
-        op != in && s_.symbol(side->first, "(") && s_.skip(side->first) == side->last && !s_.begins_query(side->first + 1);
-    if (is_row && !side->empty()) *side = s_.list({side->first + 1, side->last - 1}).front();
-  }
-  const auto column = resolver_.column(block, comparison.left);
-  if (!column || resolver_.only_table(block, comparison.right) == column->source) return false;
+  for (const SyntaxNode** const side : {&comparison.left, &comparison.right})  // row values compare by their first elements
+    if (op != in && *side != nullptr && (*side)->is(NodeKind::row) && !(*side)->children.empty())
+      *side = (*side)->children.front();
+  const auto column = stored_.column(block, comparison.left);
+  if (!column || stored_.only_table(block, comparison.right) == column->source) return false;
   Relation& relation = relation_of(estimate, column->source);
   if (op == in) {
-    restrict_to(estimate, *column, raise_to(hints_of(*column).list_share, list_share(*column, comparison.right)));
-  } else if (!may_have(s_, comparison.right, NodeKind::select) && !s_.references(comparison.right).empty()) {
+    restrict_to(estimate, *column, raise_to(hints_of(*column).list_share, list_share(*column, *comparison.right)));
+  } else if (!has_node(s_, comparison.right, NodeKind::select) && has_references(s_, comparison.right)) {
     add_join(block, *column, comparison, estimate);
   } else if (op == eq || op == is) {
     relation.fixed.insert(column->id);
@@ -206,19 +206,19 @@ bool Estimator::add_comparison(const Block& block, Comparison comparison, std::v
     auto bounds = std::ranges::find(ranges, *column, &Bounds::column);
     if (bounds == ranges.end()) bounds = ranges.insert(bounds, Bounds{*column});
     (op == gt || op == ge ? bounds->lower : bounds->upper) = comparison.right;
-    if (!comparison.upper.empty()) bounds->upper = comparison.upper;
+    if (comparison.upper != nullptr) bounds->upper = comparison.upper;
   }
   return true;
 }
 
 void Estimator::add_join(const Block& block, const StoredColumn& column, const Comparison& comparison, Estimate& estimate) {
   const bool equals = comparison.op == ConstraintOp::eq || comparison.op == ConstraintOp::is;
-  const auto other = resolver_.column(block, comparison.right);
+  const auto other = stored_.column(block, comparison.right);
   hints_of(column).joined = true;
   if (other) hints_of(*other).joined = true;
   if (equals) relation_of(estimate, column.source).joined.insert(column.id);
   if (equals && other) relation_of(estimate, other->source).joined.insert(other->id);
-  if (!other && resolver_.only_table(block, comparison.right) == nullptr) {
+  if (!other && stored_.only_table(block, comparison.right) == nullptr) {
     estimate.correlated = true;
     if (equals) relation_of(estimate, column.source).fixed.insert(column.id);
   } else if (!column.optional && !(other && other->optional)) {
@@ -226,84 +226,80 @@ void Estimator::add_join(const Block& block, const StoredColumn& column, const C
   }
 }
 
-void Estimator::add_other(const Block& block, TokenSpan condition, Estimate& estimate) {
-  if (s_.is_call(condition.first) && s_.name(condition.first) == internal::narrow_function) {
+void Estimator::add_other(const Block& block, const SyntaxNode& condition, Estimate& estimate) {
+  if (condition.is(NodeKind::call) && s_.name(condition.token) == internal::narrow_function) {
     for (Relation& one : estimate.relations)
       if (std::ranges::any_of(one.source->table->indexes, [](const Index& index) { return index.tokens != Tokens::none; }))
         one.other_share *= token_share;
     return;
   }
-  const Source* const source = resolver_.only_table(block, condition);
+  const Source* const source = stored_.only_table(block, &condition);
   if (source == nullptr) return;
   Relation& relation = relation_of(estimate, source);
   double share = unknown_share;
-  if (const auto arms = s_.disjuncts(condition); arms.size() > 1) {
+  if (condition.is(NodeKind::disjunction)) {
     share = 0;
-    for (const TokenSpan arm : arms) {
+    for (const SyntaxNode* const arm : condition.operands(NodeKind::disjunction)) {
       Estimate alone{.relations = {{source, relation.rows}}};
       add_conditions(block, arm, alone);
       share += (1 - share) * alone.relations.front().share();
     }
-  } else if (const auto comparison = s_.comparison(condition); comparison && comparison->op == ConstraintOp::eq) {
+  } else if (const auto comparison = Comparison::of(s_, condition); comparison && comparison->op == ConstraintOp::eq) {
     share = computed_equal_share;
-  } else if (const SyntaxNode* const test = s_.tree().expression(condition);
-             test != nullptr && (test->is(NodeKind::call) || (test->is(NodeKind::binary) && !test->is_negated())) &&
-             s_.is_any(test->token, {"LIKE", "GLOB", "REGEXP", "pg_like", "pg_ilike"})) {
+  } else if ((condition.is(NodeKind::call) || (condition.is(NodeKind::binary) && !condition.is_negated())) &&
+             s_.is_any(condition.token, {"LIKE", "GLOB", "REGEXP", "pg_like", "pg_ilike"})) {
     share = pattern_share;
   }
   relation.other_share *= share;
 }
 
-double Estimator::equal_share(const StoredColumn& column, const std::vector<TokenSpan>& values) {
+double Estimator::equal_share(const StoredColumn& column, const std::vector<const SyntaxNode*>& values) {
   const double average = std::min(static_cast<double>(values.size()) * average_share(column), 1.0);
   const auto sampled = distribution(column);
   if (!sampled || sampled->common.empty() || values.size() > listed_values_max) return average;
   std::vector<std::string_view> texts;
-  for (const TokenSpan value : values) {
-    if (!resolver_.is_constant(value)) return average;
-    texts.push_back(s_.cut(value));
+  for (const SyntaxNode* const value : values) {
+    if (!facts_.is_constant(value)) return average;
+    texts.push_back(s_.cut(value->span));
   }
   return constants_.measure(texts, measuring_equal_share(sampled, compared_affinity(column))).value_or(average);
 }
 
-double Estimator::list_share(const StoredColumn& column, TokenSpan list) {
-  if (!s_.begins_query(list.first)) {
-    const auto values = s_.list(list);
-    raise_to(hints_of(column).list_size, static_cast<double>(values.size()));
-    return equal_share(column, values);
+double Estimator::list_share(const StoredColumn& column, const SyntaxNode& list) {
+  if (list.is(NodeKind::row)) {
+    raise_to(hints_of(column).list_size, static_cast<double>(list.children.size()));
+    return equal_share(column, list.children);
   }
   double size = guessed::list_size;
-  if (const Block* query = blocks_.find(list); query != nullptr && query->having.empty()) {
+  if (const Block* query = blocks_.only_select(list); query != nullptr && query->having == nullptr) {
     if (const Estimate& inner = of(*query); inner.complete && inner.sampled && !inner.correlated) size = inner.rows();
-    if (const auto result = resolver_.column(*query, query->results.front().expression))
-      size = std::min(size, 1 / average_share(*result));
+    if (const auto result = stored_.column(*query, query->first_expression())) size = std::min(size, 1 / average_share(*result));
     size = std::min(size, limit_of(*query).value_or(size));
   }
   return std::min(raise_to(hints_of(column).list_size, size) * average_share(column), 1.0);
 }
 
 double Estimator::range_share(const Bounds& bounds) {
-  const bool has_lower = !bounds.lower.empty(), has_upper = !bounds.upper.empty();
+  const bool has_lower = bounds.lower != nullptr, has_upper = bounds.upper != nullptr;
   const double guess = has_lower && has_upper ? guessed::two_bounds : guessed::one_bound;
   const auto sampled = distribution(bounds.column);
   std::vector<std::string_view> texts;
-  for (const TokenSpan bound : {bounds.lower, bounds.upper}) {
-    if (bound.empty()) continue;
-    if (!sampled || !resolver_.is_constant(bound)) return guess;
-    texts.push_back(s_.cut(bound));
+  for (const SyntaxNode* const bound : {bounds.lower, bounds.upper}) {
+    if (bound == nullptr) continue;
+    if (!sampled || !facts_.is_constant(bound)) return guess;
+    texts.push_back(s_.cut(bound->span));
   }
   const auto measuring = measuring_range_share(sampled, compared_affinity(bounds.column), has_lower, has_upper);
   return constants_.measure(texts, measuring).value_or(guess);
 }
 
 std::optional<double> Estimator::limit_of(const Block& block) {
-  if (block.limit.empty()) {
+  if (block.limit == nullptr) {
     const Block* const outer = block.reader != nullptr ? block.reader->block : nullptr;
-    const bool passes_on =
-        outer != nullptr && outer->sources.size() == 1 && outer->order.empty() && !resolver_.aggregates(*outer);
+    const bool passes_on = outer != nullptr && outer->sources.size() == 1 && outer->order.empty() && !facts_.aggregates(*outer);
     return passes_on ? limit_of(*outer) : std::nullopt;
   }
-  if (!resolver_.is_constant(block.limit) || (!block.offset.empty() && !resolver_.is_constant(block.offset))) return std::nullopt;
+  if (!facts_.is_constant(block.limit) || (block.offset != nullptr && !facts_.is_constant(block.offset))) return std::nullopt;
   const auto measuring = [](std::span<const ValueView> given) -> std::optional<Constants::Measure> {
     double rows = 0;
     for (const ValueView& value : given) {
@@ -313,21 +309,21 @@ std::optional<double> Estimator::limit_of(const Block& block) {
     }
     return ranked(std::max(rows, 1.0));
   };
-  return constants_.measure({s_.cut(block.limit), block.offset.empty() ? "0" : s_.cut(block.offset)}, measuring);
+  return constants_.measure({s_.cut(block.limit->span), block.offset == nullptr ? "0" : s_.cut(block.offset->span)}, measuring);
 }
 
 bool Estimator::add_order_hint(const Block& block) {
-  const auto column = block.order.empty() ? std::nullopt : resolver_.sorted_column(block, block.order.front().expression);
+  const auto column = block.order.empty() ? std::nullopt : stored_.sorted_column(block, block.order.front().expression);
   auto needed = column ? limit_of(block) : std::nullopt;
   if (!needed) return false;
   const Block* merged = &block;
-  while (merged->reader != nullptr && resolver_.is_mergeable(*merged)) merged = merged->reader->block;
+  while (merged->reader != nullptr && facts_.is_mergeable(*merged)) merged = merged->reader->block;
   const Estimate& estimate = of(*merged);
   const Relation& relation = estimate.of(column->source);
   if (!estimate.complete || relation.optional || relation.pinned) return false;
   const double passing = std::max(relation.rows * relation.share(), 1.0);
-  if (resolver_.aggregates(block)) {  // only groups that arrive in the wanted order are complete before the end
-    if (block.group_by.empty() || resolver_.sorted_column(block, s_.list(block.group_by).front()) != column) return false;
+  if (facts_.aggregates(block)) {  // only groups that arrive in the wanted order are complete before the end
+    if (block.group_by == nullptr || stored_.sorted_column(block, &(*block.group_by)[0]) != column) return false;
     *needed *= std::max(passing * average_share(*column), 1.0);
   }
   raise_to(hints_of(*column).rows_needed, *needed * std::max(passing / estimate.rows(), 1.0));
@@ -337,10 +333,10 @@ bool Estimator::add_order_hint(const Block& block) {
 
 bool Estimator::add_hints(PlanHints& hints, bool limits) {
   bool matters = !statistics_.empty();
-  for (const Block& block : blocks_.all()) matters |= limits && add_order_hint(block);
+  for (const Block& block : blocks_.selects()) matters |= limits && add_order_hint(block);
   if (!matters) return false;
-  for (const Block& block : blocks_.all()) {
-    if (block.reader != nullptr && resolver_.is_mergeable(block)) continue;
+  for (const Block& block : blocks_.selects()) {
+    if (block.reader != nullptr && facts_.is_mergeable(block)) continue;
     for (const Relation& one : of(block).relations) raise_to(hints_[one.source->table->id].other_share, one.other_share);
   }
   for (const auto& [table, own] : hints_) merge_hints(own, hints.tables[table]);

@@ -5,8 +5,9 @@
 #include <set>
 #include <vector>
 
+#include "sql/condition/comparison.hpp"
 #include "sql/optimize/constants.hpp"
-#include "sql/optimize/resolver.hpp"
+#include "sql/optimize/stored_columns.hpp"
 #include "sql/read/plan_hints.hpp"
 
 namespace ddb::sql::optimize {
@@ -16,9 +17,9 @@ using StatisticsByTable = std::map<uint64_t, std::shared_ptr<const TableStatisti
 
 /// One table of a block. A share is the fraction of its rows that pass some conditions.
 struct Relation {
-  /// An empty bound is open.
+  /// A bound that is nullptr is open.
   struct Range {
-    TokenSpan lower = {}, upper = {};
+    const SyntaxNode *lower = nullptr, *upper = nullptr;
   };
 
   const Source* source = nullptr;
@@ -54,9 +55,14 @@ struct Estimate {
 /// Borrows its arguments.
 class Estimator {
  public:
-  Estimator(const Syntax& s, const QueryBlocks& blocks, const Resolver& resolver, Constants& constants,
+  Estimator(Resolver& names, const QueryFacts& facts, const StoredColumns& stored, Constants& constants,
             const StatisticsByTable& statistics)
-      : s_{s}, blocks_{blocks}, resolver_{resolver}, constants_{constants}, statistics_{statistics} {}
+      : s_{names.statement()},
+        blocks_{names.blocks()},
+        facts_{facts},
+        stored_{stored},
+        constants_{constants},
+        statistics_{statistics} {}
 
   const Estimate& of(const Block& block);
   /// LIMIT plus OFFSET, of the block or of one that only passes its rows on. nullopt: there is none, or it is negative or huge.
@@ -70,24 +76,25 @@ class Estimator {
  private:
   struct Bounds {
     StoredColumn column;
-    TokenSpan lower = {}, upper = {};
+    const SyntaxNode *lower = nullptr, *upper = nullptr;
   };
 
   void add_block(const Block& block, bool optional, bool pinned, Estimate& estimate);
-  void add_conditions(const Block& block, TokenSpan conditions, Estimate& estimate);
+  void add_conditions(const Block& block, const SyntaxNode* conditions, Estimate& estimate);
   bool add_comparison(const Block& block, Comparison comparison, std::vector<Bounds>& ranges, Estimate& estimate);
   void add_join(const Block& block, const StoredColumn& column, const Comparison& comparison, Estimate& estimate);
-  void add_other(const Block& block, TokenSpan condition, Estimate& estimate);
-  double equal_share(const StoredColumn& column, const std::vector<TokenSpan>& values);
-  double list_share(const StoredColumn& column, TokenSpan list);
+  void add_other(const Block& block, const SyntaxNode& condition, Estimate& estimate);
+  double equal_share(const StoredColumn& column, const std::vector<const SyntaxNode*>& values);
+  double list_share(const StoredColumn& column, const SyntaxNode& list);
   double range_share(const Bounds& bounds);
   bool add_order_hint(const Block& block);
   std::shared_ptr<const Distribution> distribution(const StoredColumn& column) const;
   ColumnHints& hints_of(const StoredColumn& column) { return hints_[column.table().id].columns[column.id]; }
 
-  const Syntax& s_;
+  const ParsedStatement& s_;
   const QueryBlocks& blocks_;
-  const Resolver& resolver_;
+  const QueryFacts& facts_;
+  const StoredColumns& stored_;
   Constants& constants_;
   const StatisticsByTable& statistics_;
   std::map<size_t, Estimate> estimates_;  // by the first token of the block

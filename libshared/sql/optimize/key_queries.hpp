@@ -6,13 +6,13 @@
 //   a JOIN b ... WHERE a.x LIKE '%z'                SELECT 1 WHERE ?1 LIKE '%z'            a filter
 #pragma once
 
-#include "sql/optimize/function_traits.hpp"
-#include "sql/optimize/query_blocks.hpp"
+#include "sql/bind/query_blocks.hpp"
+#include "sql/optimize/function_kinds.hpp"
 #include "sql/read/key_query.hpp"
 
 namespace ddb::sql::optimize {
 
 /// They contain the values that the statement's parameters have now.
-KeyQueries::List derive_key_queries(sqlite3_stmt* statement, const Names& names, FunctionTraits& functions);
+KeyQueries::List derive_key_queries(sqlite3_stmt* statement, const VisibleRelations& names, FunctionKinds& functions);
 
 }  // namespace ddb::sql::optimize

@@ -28,10 +28,11 @@ bool has_long_read(Rewrite& rewrite, const Block& block) {
   constexpr double lookup_rows_max = 100;
   const Estimate& estimate = rewrite.estimator.of(block);
   if (estimate.relations.empty()) return false;
-  const bool groups = block.distinct || rewrite.resolver.aggregates(block);
-  if (!block.limit.empty() && streams_rows(rewrite, block)) return false;
+  const bool groups = block.distinct || rewrite.facts.aggregates(block);
+  if (block.limit != nullptr && streams_rows(rewrite, block)) return false;
   const Relation& first = estimate.relations.front();
-  if (!groups && estimate.relations.size() == 1 && block.where.empty() && block.limit.empty() && first.share() == 1) return false;
+  if (!groups && estimate.relations.size() == 1 && block.where == nullptr && block.limit == nullptr && first.share() == 1)
+    return false;
   if (!estimate.sampled) return groups || !first.shares.contains(first.source->table->key_columns().front().column);
   bool has_scan = false, has_lookup = false;
   for (const Relation& relation : estimate.relations) {
@@ -46,15 +47,15 @@ bool has_long_read(Rewrite& rewrite, const Block& block) {
 }  // namespace
 
 bool may_have_long_reads(Rewrite& rewrite) {
-  return std::ranges::any_of(rewrite.blocks.all(), [&](const Block& block) {
-    return (block.reader == nullptr || !rewrite.resolver.is_mergeable(block)) && has_long_read(rewrite, block);
+  return std::ranges::any_of(rewrite.blocks.selects(), [&](const Block& block) {
+    return (block.reader == nullptr || !rewrite.facts.is_mergeable(block)) && has_long_read(rewrite, block);
   });
 }
 
 bool streams_rows(Rewrite& rewrite, const Block& block) {
-  if (block.distinct || rewrite.resolver.aggregates(block)) return false;
+  if (block.distinct || rewrite.facts.aggregates(block)) return false;
   if (block.order.empty()) return true;
-  const auto column = rewrite.resolver.sorted_column(block, block.order.front().expression);
+  const auto column = rewrite.stored.sorted_column(block, block.order.front().expression);
   return column && leads_key(column->table(), column->id, rewrite.estimator.of(block).of(column->source).fixed);
 }
 

@@ -5,48 +5,30 @@
 #include <algorithm>
 
 #include "sql/optimize/long_reads.hpp"
+#include "sql/tree/parameters.hpp"
 
 namespace ddb::sql::optimize {
 
 namespace {
 
 constexpr size_t variants_max = 8;
-constexpr size_t rewritten_bytes_max = 64 << 10;  // no rule is applied to a longer text
 constexpr int view_depth_max = 8;
 
-/// A text on its way through the rules.
-class RulePipeline {
- public:
-  RulePipeline(std::string text, const Knowledge& knowledge)
-      : knowledge_{knowledge}, rewrite_{std::in_place, std::move(text), knowledge} {}
-
-  Rewrite* operator->() { return &*rewrite_; }
-  Rewrite& operator*() { return *rewrite_; }
-
-  /// True: it has changed the text. `nested`: also to blocks in parentheses.
-  bool apply(Rule& rule, bool nested = true) {
-    if (rewrite_->sql.size() > rewritten_bytes_max) return false;
-    for (const Block& block : rewrite_->blocks.all())
-      if (nested || block.whole.last == rewrite_->s.tokens.size()) rule(*rewrite_, block);
-    if (!rewrite_->changed()) return false;
-    rewrite_.emplace(rewrite_->result(), knowledge_);
-    return true;
-  }
-
- private:
-  const Knowledge& knowledge_;
-  std::optional<Rewrite> rewrite_;
-};
-
 /// SELECT "max(a)" FROM (SELECT max(a) ...): a column without an alias is named by its text, which must then stay.
-bool names_column_by_text(const Syntax& s, const QueryBlocks& blocks) {
-  const auto is_text = [&](TokenSpan name) { return s.at(name.last - 1).find_first_of("(?:@") != std::string_view::npos; };
-  const auto is_unnamed = [](const ResultColumn& result) { return result.name.empty() && !result.is_star; };
-  const auto is_joined_by_text = [&](const Block& block) {
-    return block.whole.last < s.tokens.size() && std::ranges::any_of(block.results, is_unnamed);
+bool names_column_by_text(Rewrite& rewrite) {
+  const ParsedStatement& s = rewrite.s;
+  const auto is_text = [&](const SyntaxNode& node) {
+    return (node.is(NodeKind::column) || node.is(NodeKind::name)) &&
+           s.at(node.token).find_first_of("(?:@") != std::string_view::npos;
   };
-  return std::ranges::any_of(s.references(s.all()), is_text) ||
-         (s.tree().may_have(s.all(), &SyntaxNode::is_natural) && std::ranges::any_of(blocks.all(), is_joined_by_text));
+  const auto is_unnamed = [](const SyntaxNode* result) {
+    return result->is(NodeKind::result) && result->token == SyntaxNode::no_token && !(*result)[0].is(NodeKind::column);
+  };
+  const auto is_joined_by_text = [&](const Block& block) {
+    return block.whole.last < s.tokens.size() && std::ranges::any_of(block.results().children, is_unnamed);
+  };
+  return s.tree().may_have(s.all(), is_text) || (s.tree().may_have(s.all(), &SyntaxNode::is_natural) &&
+                                                 std::ranges::any_of(rewrite.blocks.selects(), is_joined_by_text));
 }
 
 /// The rules take TRUE and FALSE for constants, but a column may have such a name.
@@ -65,31 +47,31 @@ PlanVariants::PlanVariants(const Connection& connection, const std::vector<Query
 void PlanVariants::add_slot(const Connection& connection, Query& query) {
   const std::string_view written = sqlite3_sql(query.get());
   if (std::ranges::search(written, std::string_view{"from"}, {}, lower).empty()) return;
-  const ParsedStatement s = parse_statement(written);
-  Edits numbered{written};
-  number_parameters(s, numbered);
+  const StatementPtr parsed = parse_owned(std::string{written});
+  if (parsed->tree().root() == nullptr) return;
   const Knowledge knowledge{connection.names, connection.functions, constants_, statistics_};
-  RulePipeline text{numbered.apply(), knowledge};
-  for (int depth = 0; depth < view_depth_max && text.apply(inline_views);) ++depth;
+  RulePipeline tree{with_numbered_parameters(parsed), knowledge};
+  for (int depth = 0; depth < view_depth_max && tree.apply(inline_views);) ++depth;
   size_t sources = 0;
-  for (const Block& block : text->blocks.all()) {
+  for (const Block& block : tree->blocks.selects()) {
     for (const Source& source : block.sources) {
       if (source.table == nullptr) continue;
-      const bool selects = !block.where.empty() || !block.order.empty() || block.reader != nullptr;
+      const bool selects = block.where != nullptr || !block.order.empty() || block.reader != nullptr;
       needs_statistics_ |= ++sources > 1 || (selects && !source.table->indexes.empty());
       if (std::ranges::count(tables_, source.table) == 0) tables_.push_back(source.table);
     }
   }
   // A subquery runs in both queries of a change, and must pick the same rows in both. So it gets the same hints.
-  const bool joins_stage = text->blocks.all().empty() && s.head.kind == StatementKind::update && !s.head.dml.from.empty();
+  const bool joins_stage =
+      tree->blocks.selects().empty() && parsed->head.kind == StatementKind::update && !parsed->head.dml.from.empty();
   if (sources == 0 && !joins_stage) return;
-  const bool is_editable = !names_column_by_text(text->s, text->blocks) && std::ranges::none_of(tables_, hides_truth_values);
-  slots_.push_back({&query, std::string{written}, text->sql, is_editable, joins_stage});
+  const bool is_editable = !names_column_by_text(*tree) && std::ranges::none_of(tables_, hides_truth_values);
+  slots_.push_back({&query, std::string{written}, tree->statement, is_editable, joins_stage});
 }
 
-const std::string* PlanVariants::editable_text() const {
-  const bool is_editable = !slots_.empty() && slots_.front().is_editable && slots_.front().expanded.size() <= rewritten_bytes_max;
-  return is_editable ? &slots_.front().expanded : nullptr;
+StatementPtr PlanVariants::editable_tree() const {
+  if (slots_.empty() || !slots_.front().is_editable || slots_.front().expanded->text.size() > rewritten_bytes_max) return nullptr;
+  return slots_.front().expanded;
 }
 
 void PlanVariants::use_statistics(StatisticsByTable statistics) {
@@ -131,9 +113,9 @@ PlanVariants::Variant PlanVariants::make_variant(const Connection& connection) {
   std::optional<double> loaded_rows;
   std::vector<std::string> written, rewritten;
   for (const Slot& slot : slots_) {
-    RulePipeline text{slot.expanded, knowledge};
+    RulePipeline tree{slot.expanded, knowledge};
     const auto apply = [&](Mechanism mechanism, Rule& rule, bool nested = true) {
-      return is_editable && on.has(mechanism) && text.apply(rule, nested);
+      return is_editable && on.has(mechanism) && tree.apply(rule, nested);
     };
     apply(Mechanism::conditions, fold_conditions);
     apply(Mechanism::conditions, add_implied_conditions);
@@ -141,16 +123,16 @@ PlanVariants::Variant PlanVariants::make_variant(const Connection& connection) {
           !changes_);  // a change's subqueries may see its own rows, so their timing stays
     if (!changes_) apply(Mechanism::semi_joins, postpone_semi_joins);
     variant.reads_extremes |= apply(Mechanism::extremes, read_extremes);
-    has_hints |= text->estimator.add_hints(hints, on.has(Mechanism::limits));  // the next rules only repeat what is known by now
-    if (slots_.back().joins_stage && !slot.joins_stage) loaded_rows = text->estimator.of(text->blocks.all().back()).rows();
+    has_hints |= tree->estimator.add_hints(hints, on.has(Mechanism::limits));  // the next rules only repeat what is known by now
+    if (slots_.back().joins_stage && !slot.joins_stage) loaded_rows = tree->estimator.of(tree->blocks.selects().back()).rows();
     const bool are_small = needs_statistics_ && statistics_.empty();
-    if (slot.query == report_ && !are_small) variant.has_long_reads = may_have_long_reads(*text);
+    if (slot.query == report_ && !are_small) variant.has_long_reads = may_have_long_reads(*tree);
     apply(Mechanism::expressions, name_expressions);
     apply(Mechanism::limits, bound_partial_order);
     apply(Mechanism::null_order, name_sort_keys);
     apply(Mechanism::numeric_sums, pack_numeric_sums);
     written.push_back(slot.written);
-    rewritten.push_back(text->sql == slot.expanded ? slot.written : text->sql);
+    rewritten.push_back(tree->statement == slot.expanded ? slot.written : std::string{tree->s.text});
   }
   variant.guards = constants_.take_guards();
   for (const Slot& slot : slots_) {

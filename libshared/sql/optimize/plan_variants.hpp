@@ -15,8 +15,8 @@ namespace ddb::sql::optimize {
 struct Connection {
   sqlite3* db;
   ReadTables& tables;
-  FunctionTraits& functions;
-  const Names& names;  // the same for all uses of a PlanVariants
+  FunctionKinds& functions;
+  const VisibleRelations& names;  // the same for all uses of a PlanVariants
 };
 
 /// Not thread-safe.
@@ -28,8 +28,8 @@ class PlanVariants {
 
   /// Those that it reads, also through views. None: there is nothing to choose.
   const std::vector<const Table*>& tables() const { return tables_; }
-  /// The text of its first query, with numbered parameters and the queries of its views; nullptr: no rule may edit it.
-  const std::string* editable_text() const;
+  /// Its first query, with numbered parameters and the queries of its views; nullptr: no rule may change it.
+  StatementPtr editable_tree() const;
   /// There is more than one way to read them.
   bool needs_statistics() const { return needs_statistics_; }
   const StatisticsByTable& statistics() const { return statistics_; }
@@ -50,7 +50,7 @@ class PlanVariants {
   struct Slot {
     Query* query;
     std::string written;
-    std::string expanded;  // with numbered parameters, and the queries of its views
+    StatementPtr expanded;  // with numbered parameters, and the queries of its views
     bool is_editable;
     bool joins_stage;
   };

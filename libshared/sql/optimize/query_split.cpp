@@ -17,18 +17,18 @@ namespace {
 /// Tries to split one SELECT.
 class SelectSplit {
  public:
-  SelectSplit(Rewrite& rewrite, ColumnBinder& binder, const Block& block, const SplitOptions& options)
-      : rewrite_{rewrite}, s_{rewrite.s}, binder_{binder}, block_{block}, options_{options} {
-    for (const SyntaxNode* node = &binder.select_of(block); node != nullptr && with_ == nullptr; node = node->parent)
+  SelectSplit(Rewrite& rewrite, const Block& block, const SplitOptions& options)
+      : rewrite_{rewrite}, s_{rewrite.s}, block_{block}, options_{options} {
+    for (const SyntaxNode* node = block.node; node != nullptr && with_ == nullptr; node = node->parent)
       with_ = node->child(NodeKind::with);
   }
 
-  /// Sets `merge` to the text that takes the place of the SELECT.
-  Splittable<SplitSelect> run(std::string output, std::string& merge) {
+  /// `merge` gets the changes that make the SELECT read the fragments' rows.
+  Splittable<SplitSelect> run(std::string output, Replacements& merge) {
     if (auto known = add_part(block_.whole); !known) return std::unexpected(known.error());
     const auto driver = choose_driving_table(rewrite_, block_, parts_, options_.weighs_costs);
     if (!driver) return std::unexpected(driver.error());
-    auto clauses = split_clauses(rewrite_, binder_, block_, quote_name(output), options_.sums_integers);
+    auto clauses = split_clauses(rewrite_, block_, output, options_.sums_integers);
     if (!clauses) return std::unexpected(clauses.error());
     auto may = check_answer(*clauses);
     if (may && options_.weighs_costs) may = check_gain(*clauses, *driver);
@@ -60,7 +60,7 @@ class SelectSplit {
         return std::unexpected("it reads a recursive or nested WITH");
       return add_part(part->span);
     }
-    const Table* const table = rewrite_.blocks.names().schema.find_table(s_.name(node.token));
+    const Table* const table = rewrite_.names.relations().schema.find_table(s_.name(node.token));
     if (table == nullptr || table->text) return std::unexpected(fmt::format("{} is no ordinary table", s_.name(node.token)));
     if (std::ranges::count(tables_, table->id) == 0) tables_.push_back(table->id);
     return {};
@@ -95,32 +95,24 @@ class SelectSplit {
     return std::ranges::any_of(s_.tree().nodes(), [&](const SyntaxNode& node) {
       if (!may_sum_floats(s_, node, options_.sums_integers)) return false;
       const auto innermost =
-          std::ranges::find_if(rewrite_.blocks.all(), [&](const Block& one) { return contains(one.whole, node.span); });
-      return innermost == rewrite_.blocks.all().end() || &*innermost != &block_;
+          std::ranges::find_if(rewrite_.blocks.selects(), [&](const Block& one) { return contains(one.whole, node.span); });
+      return innermost == rewrite_.blocks.selects().end() || &*innermost != &block_;
     });
   }
 
-  /// A fragment lacks the results, and SQLite would take a quoted alias for a string.
-  bool may_name_result(const SyntaxNode& node) {
-    if (!node.is(NodeKind::column) || node.token != node.span.first || !contains(block_.rows(), node.span)) return false;
-    const auto is_it = [&](const ResultColumn& result) {
-      return result.has_alias && same_name(result.name, s_.name(node.token));
-    };
-    return std::ranges::any_of(block_.results, is_it) && !binder_.bind(block_, node).column;
-  }
-
   Splittable<void> check_answer(const SplitClauses& clauses) {
+    // A fragment lacks the results, and SQLite would take a quoted alias for a string.
+    if (rewrite_.facts.uses_aliases(block_)) return std::unexpected("WHERE names a result");
     for (const SyntaxNode& node : s_.tree().nodes()) {
       if (!is_run(node.span)) continue;
       if (!is_portable(node))
         return std::unexpected(fmt::format("{} is volatile, or depends on the session", s_.name(node.token)));
-      if (may_name_result(node)) return std::unexpected("WHERE names a result");
-      if (!node.is(NodeKind::limit) || node.parent == binder_.select_of(block_).parent) continue;
-      const Block* const limited = rewrite_.blocks.find(node.parent->span);
+      if (!node.is(NodeKind::limit) || node.parent == block_.node->parent) continue;
+      const Block* const limited = rewrite_.blocks.only_select(*node.parent);
       if (limited == nullptr || !is_policy_barrier(rewrite_, *limited))
         return std::unexpected("a subquery's LIMIT might pick other rows in each");
     }
-    if (!is_outermost(block_) && !binder_.is_uncorrelated(block_.whole))
+    if (!is_outermost(block_) && !rewrite_.names.is_closed(block_.compound ? *block_.node : *block_.node->parent))
       return std::unexpected("it depends on the rows of another query");
     if (clauses.reduction == Reduction::first_rows && !rewrite_.estimator.limit_of(block_))
       return std::unexpected("its LIMIT is not known");
@@ -130,39 +122,42 @@ class SelectSplit {
 
   // Whether it is faster.
 
-  bool is_outermost(const Block& block) const { return binder_.select_of(block).parent == s_.tree().root(); }
+  bool is_outermost(const Block& block) const { return block.node->parent == s_.tree().root(); }
 
   /// SQLite moves a condition on a result into the SELECT, unless that result is an aggregate.
-  bool may_restrict_rows(TokenSpan condition) const {
-    const auto references = s_.references(condition);
-    const auto is_aggregate = [&](const ResultColumn& result) {
-      return same_name(result.name, s_.name(references.front().last - 1)) &&
-             rewrite_.functions.of_span(s_, result.expression) == FunctionKind::aggregate;
+  bool may_restrict_rows(const SyntaxNode& condition) const {
+    const auto references = find_nodes(condition, NodeKind::column);
+    const auto is_aggregate = [&](const SyntaxNode* result) {
+      return result->is(NodeKind::result) &&
+             same_name(rewrite_.names.columns().name_of(*result), s_.name(references.front()->token)) &&
+             rewrite_.functions.of_span(s_, result->span) == FunctionKind::aggregate;
     };
-    const auto comparison = s_.comparison(condition);
-    const bool is_join = comparison && s_.is_reference(comparison->left) && s_.is_reference(comparison->right);
-    return !references.empty() && !is_join && std::ranges::none_of(block_.results, is_aggregate);
+    const auto comparison = Comparison::of(s_, condition);
+    const bool is_join = comparison && comparison->left->is(NodeKind::column) && comparison->right != nullptr &&
+                         comparison->right->is(NodeKind::column);
+    return !references.empty() && !is_join && std::ranges::none_of(block_.results().children, is_aggregate);
   }
 
   bool may_be_read_in_part(const SplitClauses& clauses) const {
     if (clauses.reduction == Reduction::filter)
       return !is_outermost(block_) || (block_.compound && s_.tree().root()->child(NodeKind::limit) != nullptr);
-    if (!block_.limit.empty() || (block_.group_by.empty() && !block_.distinct)) return false;
+    if (block_.limit != nullptr || (block_.group_by == nullptr && !block_.distinct)) return false;
     const Block* block = &block_;
     for (; block->reader != nullptr; block = block->reader->block)
-      for (const TokenSpan conditions : block->reader->block->conditions())
-        if (std::ranges::any_of(s_.conjuncts(conditions), [&](TokenSpan one) { return may_restrict_rows(one); })) return true;
-    return !is_outermost(*block) && !binder_.select_of(*block).parent->parent->parent->is(NodeKind::in);
+      for (const SyntaxNode* const conditions : block->reader->block->conditions())
+        if (std::ranges::any_of(conjuncts(conditions), [&](const SyntaxNode* one) { return may_restrict_rows(*one); }))
+          return true;
+    return !is_outermost(*block) && !block->node->parent->parent->parent->is(NodeKind::in);
   }
 
   /// A LIMIT ends a read in the order of a key early.
   bool may_stop_early() {
-    if ((block_.limit.empty() && !rewrite_.estimator.limit_of(block_)) ||
-        (block_.group_by.empty() && rewrite_.resolver.aggregates(block_)))
+    if ((block_.limit == nullptr && !rewrite_.estimator.limit_of(block_)) ||
+        (block_.group_by == nullptr && rewrite_.facts.aggregates(block_)))
       return false;
-    if (block_.order.empty() && block_.group_by.empty()) return true;
-    const auto first = rewrite_.resolver.sorted_column(
-        block_, block_.order.empty() ? s_.list(block_.group_by).front() : block_.order.front().expression);
+    if (block_.order.empty() && block_.group_by == nullptr) return true;
+    const auto first =
+        rewrite_.stored.sorted_column(block_, block_.order.empty() ? &(*block_.group_by)[0] : block_.order.front().expression);
     return first && leads_key(first->table(), first->id, rewrite_.estimator.of(block_).of(first->source).fixed);
   }
 
@@ -170,8 +165,8 @@ class SelectSplit {
     constexpr double values_of_expression = 30;
     if (clauses.reduction == Reduction::filter) return passing;
     double rows = clauses.reduction == Reduction::first_rows ? *rewrite_.estimator.limit_of(block_) : 1;
-    for (const TokenSpan key : clauses.keys) {
-      const auto column = rewrite_.resolver.sorted_column(block_, key);
+    for (const SyntaxNode* const key : clauses.keys) {
+      const auto column = rewrite_.stored.sorted_column(block_, key);
       rows = std::max(rows, column ? 1 / rewrite_.estimator.average_share(*column)
                                    : values_of_expression);  // keys mostly depend on each other
     }
@@ -191,35 +186,39 @@ class SelectSplit {
     const Column* const column = driver.source->table->column(driver.column.part.column);
     if (column == nullptr && driver.source->table->find_column("_rowid_") != nullptr)
       return std::unexpected("a column hides the rowid");
+    const Subtree interval = build::null();
     const Block& owner = *driver.source->block;
-    const TokenSpan last_clause = owner.where.empty() ? owner.from : owner.where;
-    const TokenSpan with = parts_.size() > 1 ? with_->span : TokenSpan{}, rows = block_.rows();
-    const std::string head = fmt::format("{} SELECT {} ", with.empty() ? "" : s_.cut(with), clauses.results);
-    const std::string sql = fmt::format("{}{} {}", head, s_.cut(rows), clauses.tail);
-    const auto has_clause = [&](TokenSpan span) { return span.first <= last_clause.first && last_clause.last <= span.last; };
-    if (has_clause(with) == has_clause(rows) || without_drawn(sql) != sql)
+    Replacements cut{s_};
+    if (&owner != &block_) cut.add_condition(*owner.node, interval, true);
+    build::Select fragment = clauses.fragment;
+    if (parts_.size() > 1) fragment.with = cut.of(*with_);
+    fragment.from = cut.of(*block_.from);
+    build::Subtrees conditions;
+    if (&owner == &block_) conditions.push_back(interval);
+    if (block_.where != nullptr) conditions.push_back(cut.of(*block_.where));
+    if (!conditions.empty()) fragment.where = build::all_of(std::move(conditions));
+    const auto text = print_around(build::query(std::move(fragment)), interval);
+    if (!text || without_drawn(text->first) != text->first || without_drawn(text->second) != text->second)
       return std::unexpected("its text has no meaning elsewhere");
-    const auto offset_in = [&](TokenSpan span) { return s_.tokens[last_clause.first].offset - s_.tokens[span.first].offset; };
-    const size_t at = has_clause(with) ? offset_in(with) : head.size() + offset_in(rows);
-    const std::string clause{s_.cut(last_clause)};
-    const auto bound = [&](TokenSpan span) { return rewrite_.resolver.is_constant(span) ? s_.cut(span) : "NULL"; };
-    return SplitSelect{
-        .reduction = clauses.reduction,
-        .before = sql.substr(0, at) + (owner.where.empty() ? clause + " WHERE " : " "),
-        .after = (owner.where.empty() ? " " : " AND (" + clause + ") ") + sql.substr(at + clause.size()),
-        .reference = quote_name(driver.source->label) + "." + (column != nullptr ? quote_name(column->name) : "_rowid_"),
-        .column = driver.column,
-        .bounds = fmt::format("SELECT {}, {}", bound(driver.range.lower), bound(driver.range.upper)),
-        .fragments_max =
-            options_.weighs_costs ? driver.cost / std::max<double>(FragmentWorkers::rows_min, 2 * driver.overhead) : HUGE_VAL,
-        .tables = tables_,
-        .output = std::move(output),
-        .columns = clauses.columns};
+    const auto bound = [&](const SyntaxNode* value) {
+      return rewrite_.facts.is_constant(value) ? Subtree{s_, *value} : build::null();
+    };
+    return SplitSelect{.reduction = clauses.reduction,
+                       .before = text->first,
+                       .after = text->second,
+                       .reference = print(build::column(driver.source->label, column != nullptr ? column->name : "_rowid_")),
+                       .column = driver.column,
+                       .bounds = print(build::query({.results = {bound(driver.range.lower), bound(driver.range.upper)}})),
+                       .fragments_max = options_.weighs_costs
+                                            ? driver.cost / std::max<double>(FragmentWorkers::rows_min, 2 * driver.overhead)
+                                            : HUGE_VAL,
+                       .tables = tables_,
+                       .output = std::move(output),
+                       .columns = clauses.columns};
   }
 
   Rewrite& rewrite_;
-  const Syntax& s_;
-  ColumnBinder& binder_;
+  const ParsedStatement& s_;
   const Block& block_;
   const SplitOptions& options_;
   const SyntaxNode* with_ = nullptr;  // the nearest one around the SELECT
@@ -229,28 +228,31 @@ class SelectSplit {
 
 }  // namespace
 
-Splittable<QuerySplit> split_query(Rewrite& rewrite, const SplitOptions& options) {
-  ColumnBinder binder{rewrite.s, rewrite.blocks};
+Splittable<QuerySplit> split_query(StatementPtr query, const Knowledge& knowledge, const SplitOptions& options) {
+  // ?1 IS NULL OR id = ?1 reads one row, and (j AND x) OR (j AND y) is a join.
+  RulePipeline tree{std::move(query), knowledge};
+  for (Rule* const rule : {fold_conditions, add_implied_conditions, turn_semi_joins}) tree.apply(*rule);
+  Rewrite& rewrite = *tree;
   std::vector<SplitSelect> selects;
   std::vector<TokenSpan> taken;
   const auto overlaps = [&](TokenSpan part) {
     return std::ranges::any_of(taken, [&](TokenSpan other) { return contains(other, part) || contains(part, other); });
   };
   std::string reason;
-  for (const Block& block : rewrite.blocks.all() | std::views::reverse) {
-    const bool is_merged = block.reader != nullptr && rewrite.resolver.is_mergeable(block);
+  for (const Block& block : rewrite.blocks.selects() | std::views::reverse) {
+    const bool is_merged = block.reader != nullptr && rewrite.facts.is_mergeable(block);
     if (block.sources.empty() || is_merged || overlaps(block.whole)) continue;
-    SelectSplit attempt{rewrite, binder, block, options};
-    std::string merge;
+    SelectSplit attempt{rewrite, block, options};
+    Replacements merge{rewrite.s};
     auto select = attempt.run(fmt::format("{}{}", options.output, selects.size()), merge);
     if (!select && reason.empty()) reason = select.error();
     if (!select || std::ranges::any_of(attempt.parts(), overlaps)) continue;
     std::ranges::copy(attempt.parts(), std::back_inserter(taken));
-    rewrite.replace(block.whole, merge);
+    rewrite.changes.merge(std::move(merge));
     selects.push_back(*std::move(select));
   }
   if (selects.empty()) return std::unexpected(reason.empty() ? "it reads no table" : reason);
-  return QuerySplit{std::move(selects), rewrite.result()};
+  return QuerySplit{std::move(selects), print(rewrite.subtree(rewrite.s.tree().root()))};
 }
 
 }  // namespace ddb::sql::optimize

@@ -35,7 +35,7 @@ struct SplitOptions {
   bool weighs_costs = true;                  // false: small queries are split too
 };
 
-/// The text must have numbered parameters, and the queries of its views. The result holds for all values that its guards admit.
-Splittable<QuerySplit> split_query(Rewrite& rewrite, const SplitOptions& options);
+/// The query must have numbered parameters, and the queries of its views. The result holds for all values that its guards admit.
+Splittable<QuerySplit> split_query(StatementPtr query, const Knowledge& knowledge, const SplitOptions& options);
 
 }  // namespace ddb::sql::optimize

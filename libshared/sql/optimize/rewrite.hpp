@@ -1,60 +1,83 @@
-// One text with all that is known about it, and the rules that edit it. README.md shows what each rule does.
+// One tree with all that is known about it, and the rules that make the next tree of it. README.md shows what each rule does.
 #pragma once
 
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "sql/optimize/estimator.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/tree/build.hpp"
+#include "sql/tree/replacements.hpp"
 
 namespace ddb::sql::optimize {
 
-/// What all texts of a statement are analyzed with.
+/// What all trees of a statement are analyzed with.
 struct Knowledge {
-  const Names& names;
-  FunctionTraits& functions;
+  const VisibleRelations& names;
+  FunctionKinds& functions;
   Constants& constants;
   const StatisticsByTable& statistics;
 };
 
-/// The analysis is of the text before its edits, so the next rule needs a new Rewrite.
+/// The analysis is of the tree before its changes, so the next rule needs a new Rewrite.
 class Rewrite {
  public:
-  Rewrite(std::string text, const Knowledge& knowledge);
+  Rewrite(StatementPtr tree, const Knowledge& knowledge);
 
-  /// With the edits that lie within it.
-  std::string text(TokenSpan span) { return edits_.apply(s.tokens[span.first].offset, s.tokens[span.last - 1].end()); }
-  void replace(TokenSpan span, const std::string& text);
-  /// Adds a conjunct to the block's WHERE.
-  void restrict(const Block& block, const std::string& condition);
-  /// SQL by which `block` reads a hidden column of a table. Subqueries in between get one more result column for it.
+  /// The node with the changes so far.
+  Subtree subtree(const SyntaxNode* node) const { return changes.of(*node); }
+  /// The node as it was written, for SQLite to compute by itself.
+  std::string_view text(const SyntaxNode* node) const { return s.cut(node->span); }
+  /// FROM and WHERE of a block, for another query over its rows.
+  build::Select over_rows_of(const Block& block, build::Subtrees results) const;
+  /// The column by which `block` reads a hidden one of a table. Subqueries in between get one more result for it.
   /// nullopt: a * would show that column.
-  std::optional<std::string> expose(const Block& block, const Source& table, const std::string& quoted_column);
+  std::optional<Subtree> expose(const Block& block, const Source& table, const std::string& hidden);
+  /// Keeps a statement alive whose nodes the changes have.
+  void keep(StatementPtr other) { kept_.push_back(std::move(other)); }
 
-  bool changed() const { return !edits_.empty(); }
-  std::string result() { return edits_.apply(); }
-
-  const std::string sql;
-  const Syntax s;
-  const QueryBlocks blocks;
-  const Resolver resolver;
+  const StatementPtr statement;
+  const ParsedStatement& s;
+  Resolver names;
+  const QueryBlocks& blocks;
+  const QueryFacts facts;
+  const StoredColumns stored;
   Estimator estimator;
   Constants& constants;
-  FunctionTraits& functions;
+  FunctionKinds& functions;
+  Replacements changes;
 
  private:
-  std::optional<std::vector<std::string>> column_names(const Source& source) const;
-  std::vector<const Source*> starred(const Block& block, const ResultColumn& star) const;
   bool spell_out_stars(const Block& block);
 
-  Edits edits_;
-  std::set<size_t> spelled_out_;  // blocks, by their first tokens
+  std::vector<StatementPtr> kept_;
+  std::set<const Block*> spelled_out_;  // never iterated
   size_t exposed_ = 0;
 };
 
-/// Edits one block, after those within it. The statement's answers stay the same for all values that its guards admit.
+/// Changes one block, after those within it. The statement's answers stay the same for all values that its guards admit.
 using Rule = void(Rewrite& rewrite, const Block& block);
+
+/// No rule is applied to a longer text.
+constexpr size_t rewritten_bytes_max = 64 << 10;
+
+/// A tree on its way through the rules. Borrows the knowledge.
+class RulePipeline {
+ public:
+  RulePipeline(StatementPtr tree, const Knowledge& knowledge)
+      : knowledge_{knowledge}, rewrite_{std::in_place, std::move(tree), knowledge} {}
+
+  Rewrite* operator->() { return &*rewrite_; }
+  Rewrite& operator*() { return *rewrite_; }
+
+  /// True: it has changed the tree. `nested`: also to blocks in parentheses.
+  bool apply(Rule& rule, bool nested = true);
+
+ private:
+  const Knowledge& knowledge_;
+  std::optional<Rewrite> rewrite_;
+};
 
 Rule inline_views;
 Rule fold_conditions;
@@ -67,8 +90,12 @@ Rule bound_partial_order;
 Rule name_sort_keys;
 Rule pack_numeric_sums;
 
-/// The expression is a call whose result is a text or NULL.
-bool yields_text(const Syntax& s, TokenSpan expression);
+/// The operands of AND, unwrapped and flattened; none for nullptr.
+inline std::vector<const SyntaxNode*> conjuncts(const SyntaxNode* condition) {
+  return condition != nullptr ? condition->operands(NodeKind::conjunction) : std::vector<const SyntaxNode*>{};
+}
+/// The expression is a call or a CAST whose result is a text or NULL.
+bool yields_text(const ParsedStatement& s, const SyntaxNode& expression);
 /// Adds the function that add_implied_conditions() calls.
 void add_prefix_function(sqlite3* db);
 

@@ -18,93 +18,97 @@ class ExpressionNamer {
  public:
   ExpressionNamer(Rewrite& rewrite, const Block& block) : rewrite_{rewrite}, s_{rewrite.s}, block_{block} {}
 
-  void visit(TokenSpan span) {
-    for (const TokenSpan term : s_.conjuncts(span)) {
-      if (const auto arms = s_.disjuncts(term); arms.size() > 1) {
-        for (const TokenSpan arm : arms) visit(arm);
-      } else if (const auto comparison = s_.comparison(term); comparison && !may_have(s_, term, NodeKind::collate)) {
-        const auto mirrored = comparison->mirrored();
-        std::string copies = copy_of(*comparison);
-        if (mirrored) copies += copy_of(*mirrored);
-        if (!copies.empty()) rewrite_.replace(term, fmt::format("({}{})", rewrite_.text(term), copies));
+  void visit(const SyntaxNode* condition) {
+    for (const SyntaxNode* const term : conjuncts(condition)) {
+      if (term->is(NodeKind::disjunction)) {
+        for (const SyntaxNode* const arm : term->operands(NodeKind::disjunction)) visit(arm);
+      } else if (const auto comparison = Comparison::of(s_, *term); comparison && !has_node(s_, term, NodeKind::collate)) {
+        build::Subtrees all;
+        for (const auto& side : {comparison, comparison->mirrored()})
+          if (auto copy = side ? copy_of(*side) : std::nullopt) all.push_back(*std::move(copy));
+        if (all.empty()) continue;
+        all.insert(all.begin(), rewrite_.subtree(term));
+        rewrite_.changes.replace(*term, build::all_of(std::move(all)));
       }
     }
   }
 
  private:
-  /// " AND ...", or nothing.
-  std::string copy_of(const Comparison& comparison) {
-    const auto column = rewrite_.resolver.column(block_, comparison.left);
-    if (!column || column->optional || !is_expression_id(column->id)) return {};
+  std::optional<Subtree> copy_of(const Comparison& comparison) {
+    const auto column = rewrite_.stored.column(block_, comparison.left);
+    if (!column || column->optional || !is_expression_id(column->id)) return std::nullopt;
     const IndexExpression indexed = index_expressions(column->table())[expression_id(0) - column->id];
-    const auto test = test_of(comparison, Syntax{indexed.text});
-    const auto hidden = test ? rewrite_.expose(block_, *column->source, quote_name(hidden_name(indexed.column))) : std::nullopt;
-    return hidden ? fmt::format(" AND {} {}", *hidden, *test) : "";
+    if (!can_copy(comparison, parse_statement(indexed.text))) return std::nullopt;
+    const auto hidden = rewrite_.expose(block_, *column->source, hidden_name(indexed.column));
+    return hidden ? std::optional{test_of(*hidden, comparison)} : std::nullopt;
   }
 
-  /// The operator with its right side. A plus keeps SQLite from reading the hidden column to look up that side.
-  std::optional<std::string> test_of(const Comparison& comparison, const Syntax& indexed) {
+  bool can_copy(const Comparison& comparison, const ParsedStatement& indexed) {
     using enum ConstraintOp;
-    const auto fits = [&](TokenSpan value) { return converts_nothing(block_, value, indexed); };
-    const TokenSpan right = comparison.right;
-    if (comparison.op == is_null) return "IS NULL";
-    if (right.empty() || !rewrite_.resolver.is_repeatable(right)) return std::nullopt;
-    const std::string text = rewrite_.text(right);
-    if (comparison.op == in) {
-      const Block* const query = rewrite_.blocks.find(right);
-      const bool all_fit = query != nullptr ? !query->results.front().is_star &&
-                                                  converts_nothing(*query, query->results.front().expression, indexed)
-                                            : !s_.begins_query(right.first) && std::ranges::all_of(s_.list(right), fits);
-      return all_fit ? std::optional{"IN (" + text + ")"} : std::nullopt;
-    }
-    if (!fits(right)) return std::nullopt;
-    if (!comparison.upper.empty()) {
-      if (!rewrite_.resolver.is_repeatable(comparison.upper) || !fits(comparison.upper)) return std::nullopt;
-      return fmt::format("BETWEEN {} AND {}", text, rewrite_.text(comparison.upper));
-    }
-    for (const auto& [op, symbol] : {std::pair{eq, "="}, {lt, "<"}, {le, "<="}, {gt, ">"}, {ge, ">="}})
-      if (comparison.op == op) return fmt::format("{} +({})", symbol, text);
-    return std::nullopt;
+    const auto fits = [&](const SyntaxNode* value) { return converts_nothing(block_, *value, indexed); };
+    const SyntaxNode *const right = comparison.right, *const upper = comparison.upper;
+    if (comparison.op == is_null) return true;
+    if (right == nullptr || comparison.op == ne || comparison.op == is || !rewrite_.facts.is_repeatable(right->span))
+      return false;
+    if (comparison.op != in)
+      return fits(right) && (upper == nullptr || (rewrite_.facts.is_repeatable(upper->span) && fits(upper)));
+    if (right->is(NodeKind::row)) return std::ranges::all_of(right->children, fits);
+    const Block* const query = rewrite_.blocks.only_select(*right);
+    return query != nullptr && query->first_expression() != nullptr &&
+           converts_nothing(*query, *query->first_expression(), indexed);
   }
 
-  bool converts_nothing(const Block& block, TokenSpan value, const Syntax& indexed) {
-    const TokenSpan expression = indexed.unwrap(indexed.all());
-    const SyntaxNode* const cast = indexed.tree().expression(expression);
-    value = s_.unwrap(value);
-    if (cast != nullptr && cast->is(NodeKind::cast)) {  // its affinity leaves a value alone that the same CAST would
-      const size_t as = (*cast)[0].span.last;
-      return rewrite_.resolver.is_constant(value, FunctionKind::deterministic) &&
-             rewrite_.constants.truth(fmt::format("+({0}) = +CAST({0} {1}", s_.cut(value), indexed.cut({as, expression.last}))) ==
-                 true;
+  /// A plus keeps SQLite from reading the hidden column to look up the other side.
+  Subtree test_of(const Subtree& hidden, const Comparison& comparison) const {
+    using enum ConstraintOp;
+    const ConstraintOp op = comparison.op;
+    if (op == is_null) return build::infix(hidden, "IS", build::null());
+    const Subtree right = rewrite_.subtree(comparison.right);
+    if (op == in) return build::in(hidden, right);
+    if (comparison.upper != nullptr) return build::between(hidden, right, rewrite_.subtree(comparison.upper));
+    return build::infix(hidden,
+                        op == eq   ? "="
+                        : op == lt ? "<"
+                        : op == le ? "<="
+                        : op == gt ? ">"
+                                   : ">=",
+                        build::prefix("+", right));
+  }
+
+  bool converts_nothing(const Block& block, const SyntaxNode& operand, const ParsedStatement& indexed) {
+    const SyntaxNode &expression = indexed.tree().root()->unwrapped(), &value = operand.unwrapped();
+    if (expression.is(NodeKind::cast)) {  // its affinity leaves a value alone that the same CAST would
+      const std::string_view type = indexed.cut({expression[0].span.last, expression.span.last});
+      return rewrite_.facts.is_constant(&value, FunctionKind::deterministic) &&
+             rewrite_.constants.truth(fmt::format("+({0}) = +CAST({0} {1}", rewrite_.text(&value), type)) == true;
     }
     const bool is_text = yields_text(indexed, expression);
-    if (s_.is_reference(value)) {
+    if (value.is(NodeKind::column)) {
       if (block.sources.size() == 1 && block.sources.front().is_list)
-        return s_.is(value.last - 1, "value") &&
-               (value.first + 1 == value.last || same_name(s_.name(value.first), block.sources.front().label));
-      const auto column = rewrite_.resolver.column(block, value);
+        return s_.is(value.token, "value") && rewrite_.names.likely_source(value) == &block.sources.front();
+      const auto column = rewrite_.stored.column(block, &value);
       const Column* const declared = column ? column->declared() : nullptr;
       return is_text && declared != nullptr && declared->affinity == Affinity::text && declared->collation == Collation::binary;
     }
-    if (s_.is_call_of(value, {"CAST"})) return is_text && yields_text(s_, value) && rewrite_.resolver.is_constant(value);
-    return !s_.is_any(value.first, {"+", "likely", "unlikely", "likelihood"}) && !s_.begins_query(value.first + 1);
+    if (value.is(NodeKind::cast)) return is_text && yields_text(s_, value) && rewrite_.facts.is_constant(&value);
+    return !s_.is_any(value.span.first, {"+", "likely", "unlikely", "likelihood"}) && !value.is(NodeKind::subquery);
   }
 
   Rewrite& rewrite_;
-  const Syntax& s_;
+  const ParsedStatement& s_;
   const Block& block_;
 };
 
 }  // namespace
 
-bool yields_text(const Syntax& s, TokenSpan expression) {
-  const TokenSpan span = s.unwrap(expression);
-  return s.is_call_of(span, {"lower", "upper", "trim", "pg_lower", "pg_upper", "pg_case"}) ||
-         (s.is_call_of(span, {"CAST"}) && s.is(span.last - 3, "AS") && s.is(span.last - 2, "TEXT"));
+bool yields_text(const ParsedStatement& s, const SyntaxNode& expression) {
+  const SyntaxNode& node = expression.unwrapped();
+  return is_call_of(s, node, {"lower", "upper", "trim", "pg_lower", "pg_upper", "pg_case"}) ||
+         (node.is(NodeKind::cast) && s.is(node.span.last - 3, "AS") && s.is(node.span.last - 2, "TEXT"));
 }
 
 void name_expressions(Rewrite& rewrite, const Block& block) {
-  for (const TokenSpan clause : block.conditions()) ExpressionNamer{rewrite, block}.visit(clause);
+  for (const SyntaxNode* const clause : block.conditions()) ExpressionNamer{rewrite, block}.visit(clause);
 }
 
 }  // namespace ddb::sql::optimize

@@ -4,110 +4,119 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <variant>
 
 #include "sql/optimize/rewrite.hpp"
+#include "sql/parse/node_search.hpp"
 #include "sql/read/read_plan.hpp"
 
 namespace ddb::sql::optimize {
 
 namespace {
 
-/// A folded condition is SQL, and "1" or "0" if it is constant. nullopt: it stays as it is.
+/// What is left of a condition: its truth value if it is constant.
+using Folded = std::variant<bool, Subtree>;
+
+Subtree term_of(const Folded& folded) {
+  const bool* const truth = std::get_if<bool>(&folded);
+  return truth != nullptr ? build::integer(*truth ? 1 : 0) : std::get<Subtree>(folded);
+}
+
+/// nullopt: the condition stays as it is.
 class ConditionFolder {
  public:
   ConditionFolder(Rewrite& rewrite, const Block& block) : rewrite_{rewrite}, s_{rewrite.s}, block_{block} {}
 
-  std::optional<std::string> fold(TokenSpan span) {
-    span = s_.unwrap(span);
-    if (const auto holds = truth(span, "")) return *holds ? "1" : "0";
-    if (const auto arms = s_.disjuncts(span); arms.size() > 1) return connect(arms, " OR ", "0", "1");
-    if (const auto terms = s_.conjuncts(span); terms.size() > 1) return connect(terms, " AND ", "1", "0");
-    if (s_.is(span.first, "CASE") && s_.skip(span.first) == span.last) return choose_branch({span.first + 1, span.last - 1});
-    const auto comparison = s_.comparison(span);
-    if (!comparison) return std::nullopt;
-    if (auto spelled = spell_out_parameter(span, *comparison)) return spelled;
-    return drop_default(span, *comparison);
+  std::optional<Folded> fold(const SyntaxNode& condition) {
+    const SyntaxNode& node = condition.unwrapped();
+    if (const auto holds = truth(node, "")) return *holds;
+    if (node.is(NodeKind::conjunction) || node.is(NodeKind::disjunction)) return connect(node);
+    if (node.is(NodeKind::cases)) return choose_branch(node);
+    const auto comparison = Comparison::of(s_, node);
+    if (!comparison || !(spell_out_parameter(*comparison) || drop_default(*comparison))) return std::nullopt;
+    return rewrite_.subtree(&node);
   }
 
  private:
-  std::optional<bool> truth(TokenSpan span, std::string_view test) {
-    if (!rewrite_.resolver.is_constant(span, FunctionKind::deterministic)) return std::nullopt;
-    return rewrite_.constants.truth(fmt::format("({}){}", s_.cut(span), test));
+  std::optional<bool> truth(const SyntaxNode& node, std::string_view test) {
+    if (!rewrite_.facts.is_constant(&node, FunctionKind::deterministic)) return std::nullopt;
+    return rewrite_.constants.truth(fmt::format("({}){}", rewrite_.text(&node), test));
   }
 
-  std::optional<std::string> connect(const std::vector<TokenSpan>& operands, const char* word, const char* neutral,
-                                     const char* decisive) {
+  std::optional<Folded> connect(const SyntaxNode& node) {
+    const bool neutral = node.is(NodeKind::conjunction);
     bool changed = false;
-    std::string kept;
-    for (const TokenSpan operand : operands) {
-      const bool is_guard = s_.cut(operand) == "1" && *neutral == '1';  // of parse/explicit_collations.hpp
-      auto folded = is_guard ? std::nullopt : fold(operand);
+    build::Subtrees kept;
+    for (const SyntaxNode* const operand : node.operands(node.kind)) {
+      const bool is_guard = neutral && rewrite_.text(operand) == "1";  // of parse/explicit_collations.hpp
+      const auto folded = is_guard ? std::nullopt : fold(*operand);
+      const bool* const holds = folded ? std::get_if<bool>(&*folded) : nullptr;
       changed |= folded.has_value();
-      if (folded == decisive) return folded;
-      if (folded != neutral) kept += fmt::format("{}({})", kept.empty() ? "" : word, folded ? *folded : rewrite_.text(operand));
+      if (holds != nullptr && *holds != neutral) return folded;
+      if (holds == nullptr) kept.push_back(folded ? term_of(*folded) : rewrite_.subtree(operand));
     }
     if (!changed) return std::nullopt;
-    return kept.empty() ? neutral : kept;
+    if (kept.empty()) return neutral;
+    return neutral ? build::all_of(std::move(kept)) : build::any_of(std::move(kept));
   }
 
-  /// `span`: WHEN ... THEN ... ELSE ...
-  std::optional<std::string> choose_branch(TokenSpan span) {
-    const auto take = [&](TokenSpan branch) { return fold(branch).value_or(rewrite_.text(branch)); };
-    if (!s_.is(span.first, "WHEN")) return std::nullopt;
-    const SyntaxNode& cases = *s_.tree().at(span.first);
+  std::optional<Folded> choose_branch(const SyntaxNode& cases) {
+    const auto take = [&](const SyntaxNode& outcome) { return fold(outcome[0]).value_or(rewrite_.subtree(&outcome[0])); };
+    if (!s_.is(cases.span.first + 1, "WHEN")) return std::nullopt;
     for (size_t i = 0; i + 1 < cases.children.size(); i += 2) {
-      const auto holds = truth(cases[i].span, "");
+      const auto holds = truth(cases[i], "");
       if (!holds) return std::nullopt;
-      if (*holds) return take(cases[i + 1].span);
+      if (*holds) return take(cases[i + 1]);
     }
-    return cases.children.size() % 2 == 0 ? "0" : take(cases.children.back()->span);
+    return cases.children.size() % 2 == 0 ? Folded{false} : take(*cases.children.back());
   }
 
   /// c = ?1, where a partial index has that value in its condition: only a literal proves that the index applies.
-  std::optional<std::string> spell_out_parameter(TokenSpan span, const Comparison& comparison) {
-    const TokenSpan value = comparison.right;
-    const bool is_parameter = value.first + 1 == span.last && s_.tokens[value.first].kind == TokenKind::parameter;
-    const auto column = is_parameter ? rewrite_.resolver.column(block_, comparison.left) : std::nullopt;
-    if (!column) return std::nullopt;
+  bool spell_out_parameter(const Comparison& comparison) {
+    const SyntaxNode* const value = comparison.right;
+    const bool is_parameter = value != nullptr && comparison.upper == nullptr && value->is(NodeKind::literal) &&
+                              s_.tokens[value->token].kind == TokenKind::parameter;
+    const auto column = is_parameter ? rewrite_.stored.column(block_, comparison.left) : std::nullopt;
+    if (!column) return false;
     for (const KeyPath& path : key_paths(column->table())) {
       for (const PartialTerm& term : path.where) {
         const auto* const text = std::get_if<std::string>(&term.value);
         const auto* const integer = std::get_if<int64_t>(&term.value);
         if (term.column != column->id || term.op != comparison.op || (text == nullptr && integer == nullptr)) continue;
-        const std::string spelled = text != nullptr ? quote_text(*text) : std::to_string(*integer);
-        if (rewrite_.constants.are_identical(s_.cut(value), spelled))
-          return rewrite_.text({span.first, value.first}) + " " + spelled;
+        const Subtree spelled = text != nullptr ? build::text(*text) : build::integer(*integer);
+        if (!rewrite_.constants.are_identical(rewrite_.text(value), print(spelled))) continue;
+        rewrite_.changes.replace(*value, spelled);
+        return true;
       }
     }
-    return std::nullopt;
+    return false;
   }
 
   /// c = coalesce(?1, c). The call stays, because its result has no affinity.
-  std::optional<std::string> drop_default(TokenSpan span, const Comparison& comparison) {
-    for (const TokenSpan side : {comparison.left, comparison.right}) {
-      if (side.empty() || !s_.is_call_of(side, {"coalesce", "ifnull"})) continue;
-      const auto arguments = s_.arguments(side.first);
-      if (!s_.is_reference(arguments.back()) || truth(arguments.front(), " IS NULL") != false) continue;
-      return rewrite_.text({span.first, arguments.back().first}) + " NULL" + rewrite_.text({arguments.back().last, span.last});
+  bool drop_default(const Comparison& comparison) {
+    for (const SyntaxNode* const side : {comparison.left, comparison.right}) {
+      if (side == nullptr || !is_call_of(s_, *side, {"coalesce", "ifnull"}) || side->children.empty()) continue;
+      if (!side->children.back()->is(NodeKind::column) || truth((*side)[0], " IS NULL") != false) continue;
+      rewrite_.changes.replace(*side->children.back(), build::null());
+      return true;
     }
-    return std::nullopt;
+    return false;
   }
 
   Rewrite& rewrite_;
-  const Syntax& s_;
+  const ParsedStatement& s_;
   const Block& block_;
 };
 
 }  // namespace
 
 void fold_conditions(Rewrite& rewrite, const Block& block) {
-  for (const TokenSpan clause : block.conditions()) {
-    for (const TokenSpan term : rewrite.s.conjuncts(clause)) {
-      const auto is_stored = [&](TokenSpan reference) { return rewrite.resolver.column(block, reference).has_value(); };
-      if (std::ranges::none_of(rewrite.s.references(term), is_stored)) continue;
-      const auto folded = ConditionFolder{rewrite, block}.fold(term);
-      // RIGHT and FULL joins read all rows in any case.
-      if (folded && !block.sources.front().optional) rewrite.replace(term, "(" + *folded + ")");
+  if (block.has_right_join) return;  // it reads all rows in any case
+  const auto is_stored = [&](const SyntaxNode* column) { return rewrite.stored.column(block, column).has_value(); };
+  for (const SyntaxNode* const clause : block.conditions()) {
+    for (const SyntaxNode* const term : conjuncts(clause)) {
+      if (std::ranges::none_of(find_nodes(*term, NodeKind::column), is_stored)) continue;
+      if (const auto folded = ConditionFolder{rewrite, block}.fold(*term)) rewrite.changes.replace(*term, term_of(*folded));
     }
   }
 }

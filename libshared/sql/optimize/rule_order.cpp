@@ -1,6 +1,4 @@
 // Lets an index deliver the first rows of an ORDER BY that SQLite would not pass to xBestIndex, or that it serves only in part.
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <cmath>
 
@@ -21,8 +19,8 @@ struct KeyedTerm {
 
 /// The leading terms of a limited block's order that have sort keys, all in one table. None if no index begins with the first.
 std::vector<KeyedTerm> keyed_terms(Rewrite& rewrite, const Block& block) {
-  const auto first = block.order.empty() ? std::nullopt : rewrite.resolver.sorted_column(block, block.order.front().expression);
-  if (!first || first->optional || rewrite.resolver.aggregates(block)) return {};
+  const auto first = block.order.empty() ? std::nullopt : rewrite.stored.sorted_column(block, block.order.front().expression);
+  if (!first || first->optional || rewrite.facts.aggregates(block)) return {};
   if (first->language == nullptr && !rewrite.estimator.limit_of(block)) return {};  // SQLite itself never passes a language on
   const Table& table = first->table();
   if (!leads_key(table, first->id, rewrite.estimator.of(block).of(first->source).fixed)) return {};
@@ -32,7 +30,7 @@ std::vector<KeyedTerm> keyed_terms(Rewrite& rewrite, const Block& block) {
   const SortKeys keys{table};
   std::vector<KeyedTerm> terms;
   for (const SortTerm& term : block.order) {
-    const auto column = rewrite.resolver.sorted_column(block, term.expression);
+    const auto column = rewrite.stored.sorted_column(block, term.expression);
     if (!column || column->source != first->source || (may_fail && is_expression_id(column->id))) break;
     const auto key = keys.find(column->id, term.nulls_high && may_be_null(table, column->id), column->language);
     if (!key) break;
@@ -58,12 +56,14 @@ bool gives_order(const KeyPath& path, const std::vector<KeyedTerm>& terms, const
 
 /// An aggregate in a subquery belongs to the block if it has only the block's columns.
 bool may_aggregate(Rewrite& rewrite, const Block& block) {
-  const Syntax& s = rewrite.s;
-  for (const SyntaxNode* const node : nodes_within(s, block.select_list)) {
-    if (rewrite.functions.of_node(s, *node) != FunctionKind::aggregate) continue;
-    const auto is_own = [&](TokenSpan reference) { return rewrite.resolver.column(block, reference).has_value(); };
-    if (std::ranges::any_of(s.references(node->span), is_own)) return true;
-  }
+  const auto may_be_own = [&](const SyntaxNode* column) {
+    const SyntaxNode* const select = rewrite.names.resolve_name(*column).select;
+    return select == nullptr || select == block.node;
+  };
+  for (const SyntaxNode* const call : find_nodes(block.results(), NodeKind::call))
+    if (rewrite.functions.of_node(rewrite.s, *call) == FunctionKind::aggregate &&
+        std::ranges::any_of(find_nodes(*call, NodeKind::column), may_be_own))
+      return true;
   return false;
 }
 
@@ -84,7 +84,7 @@ bool bound_pays(Rewrite& rewrite, const Block& block, const StoredColumn& column
 }  // namespace
 
 void bound_partial_order(Rewrite& rewrite, const Block& block) {
-  if (block.order.size() < 2 || block.limit.empty() || block.distinct) return;
+  if (block.order.size() < 2 || block.limit == nullptr || block.distinct) return;
   const auto terms = keyed_terms(rewrite, block);
   if (terms.empty()) return;
   const auto& [term, column, key] = terms.front();
@@ -92,28 +92,32 @@ void bound_partial_order(Rewrite& rewrite, const Block& block) {
   const auto serves = [&](const KeyPath& path) { return path.where.empty() && gives_order(path, terms, fixed); };
   if (terms.size() == block.order.size() && std::ranges::any_of(key_paths(column.table()), serves)) return;
   if (!bound_pays(rewrite, block, column) || may_aggregate(rewrite, block)) return;
-  if (!rewrite.resolver.is_repeatable(block.rows()) || rewrite.resolver.uses_aliases(block)) return;
-  const auto name = rewrite.expose(block, *column.source, key.name());
+  if (!rewrite.facts.is_repeatable(block.rows()) || rewrite.facts.uses_aliases(block)) return;
+  const auto name = rewrite.expose(block, *column.source, unquote(key.name()));
   if (!name) return;
   // The guard of limit_of() admits only small integers that are not negative.
-  const std::string last = fmt::format("SELECT {0} {1} ORDER BY {0}{2} LIMIT 1 OFFSET ({3}) + ({4}) - 1", *name,
-                                       rewrite.text(block.rows()), term->descending ? " DESC" : "", rewrite.s.cut(block.limit),
-                                       block.offset.empty() ? "0" : rewrite.s.cut(block.offset));
-  rewrite.restrict(block, fmt::format("{} {} coalesce(({}), x'{}')", *name, term->descending ? ">=" : "<=", last,
-                                      term->descending ? "00" : "ff"));
+  const Subtree rows = build::infix(rewrite.subtree(block.limit), "+",
+                                    block.offset != nullptr ? rewrite.subtree(block.offset) : build::integer(0));
+  build::Select last = rewrite.over_rows_of(block, {*name});
+  last.order_by = {build::sort_term(*name, term->descending)};
+  last.limit = build::integer(1);
+  last.offset = build::infix(rows, "-", build::integer(1));
+  const Subtree open = build::literal(TokenKind::blob, term->descending ? "x'00'" : "x'ff'");
+  const Subtree bound = build::call("coalesce", {build::subquery(build::query(std::move(last))), open});
+  rewrite.changes.add_condition(*block.node, build::infix(*name, term->descending ? ">=" : "<=", bound));
 }
 
 void name_sort_keys(Rewrite& rewrite, const Block& block) {
   const auto is_passed = [&](const SortTerm& term) {
-    const auto column = rewrite.resolver.sorted_column(block, term.expression);
+    const auto column = rewrite.stored.sorted_column(block, term.expression);
     return !column || (!term.nulls_high && !is_expression_id(column->id) && column->language == nullptr);
   };
   if (std::ranges::all_of(block.order, is_passed)) return;
   const auto terms = keyed_terms(rewrite, block);
   if (terms.size() < block.order.size()) return;
   for (const auto& [term, column, key] : terms) {
-    const auto name = is_passed(*term) ? std::nullopt : rewrite.expose(block, *column.source, key.name());
-    if (name) rewrite.replace(term->whole, *name + (term->descending ? " DESC" : ""));
+    const auto name = is_passed(*term) ? std::nullopt : rewrite.expose(block, *column.source, unquote(key.name()));
+    if (name) rewrite.changes.replace(*term->expression->parent, build::sort_term(*name, term->descending));
   }
 }
 

@@ -1,71 +1,68 @@
 // Puts the queries of views in their place, where the other rules can see them.
-#include <fmt/format.h>
-
 #include <algorithm>
 
-#include "sql/condition/volatile_calls.hpp"
 #include "sql/optimize/rewrite.hpp"
-#include "sql/parse/explicit_collations.hpp"
-#include "sql/parse/row_lists.hpp"
-#include "sql/parse/sources.hpp"
-#include "sql/parse/sqlite_bugs.hpp"
-#include "sql/row/sqlite_versions.hpp"
-#include "sql/schema_text/expression_text.hpp"
+#include "sql/parse/node_search.hpp"
+#include "sql/read/view_definition.hpp"
 
 namespace ddb::sql::optimize {
 
 namespace {
 
 /// Turns the column list of CREATE VIEW v(a, b) into aliases. False: that could change what a name in the query means.
-bool rename_results(const Syntax& s, const Block& query, const std::vector<TokenSpan>& names, Edits& edits) {
-  if (names.size() != query.results.size()) return false;
-  const auto references = s.references({query.select_list.last, query.whole.last});
-  const auto items = s.list(query.select_list);
-  for (size_t i = 0; i < names.size(); ++i) {
-    const ResultColumn& result = query.results[i];
-    const std::string name = s.name(names[i].first);
-    if (same_name(result.name, name)) continue;
-    const auto is_affected = [&](TokenSpan one) {
-      return same_name(s.name(one.first), name) || (result.has_alias && same_name(s.name(one.first), result.name));
+bool rename_results(const ParsedStatement& s, const SyntaxNode& query, const SyntaxNode& names, Replacements& changes) {
+  const auto is_arm = [](const SyntaxNode* one) { return one->is(NodeKind::select) || one->is(NodeKind::values); };
+  if (!query[0].is(NodeKind::select) || std::ranges::count_if(query.children, is_arm) > 1) return false;
+  const SyntaxNode& results = query[0][0];
+  if (names.children.size() != results.children.size() || results.child(NodeKind::star) != nullptr) return false;
+  for (size_t i = 0; i < names.children.size(); ++i) {
+    const SyntaxNode &result = results[i], &value = result[0];
+    const bool has_alias = result.token != SyntaxNode::no_token;
+    const std::string name = s.name(names[i].token);
+    const std::string own = has_alias ? s.name(result.token) : value.is(NodeKind::column) ? s.name(value.token) : "";
+    if (same_name(own, name)) continue;
+    const auto is_affected = [&](const SyntaxNode& one) {
+      if (!one.is(NodeKind::column) || one.token != one.span.first) return false;
+      return same_name(s.name(one.token), name) || (has_alias && same_name(s.name(one.token), own));
     };
-    if (result.is_star || std::ranges::any_of(references, is_affected)) return false;
-    edits.replace(s.tokens[result.expression.last - 1].end(), s.tokens[items[i].last - 1].end(), " AS " + quote_name(name) + " ");
+    if (s.tree().may_have({results.span.last, query.span.last}, is_affected)) return false;
+    changes.replace(result, build::result({s, value}, name));
   }
   return true;
 }
 
-/// With the edits that ReadTables makes when it creates the view. nullopt: it would mean something else in the statement.
-std::optional<std::string> query_of_view(const View& view, const QueryBlocks& statement, sqlite3* db) {
-  const std::string sql = runnable_sql(view);
-  const Syntax s{sql};
-  const auto is_shadowed = [&](const SourceName& source) { return statement.is_shadowed(s.name(source.name)); };
-  const SyntaxNode* const root = s.tree().root();
-  const TokenSpan body = root == nullptr ? TokenSpan{} : root->span_of(NodeKind::query);
-  if (body.empty() || std::ranges::any_of(sources_of(s), is_shadowed)) return std::nullopt;
-  const Schema& schema = statement.names().schema;
-  Edits edits{sql};
-  replace_names(s, schema, edits);
-  replace_not_indexed(s, schema, edits);
-  keep_row_lists_whole(s, schema, edits);
-  keep_explicit_collations(s, edits);
-  avoid_sqlite_bugs(s, schema, edits, {is_translated(sql)});
-  VolatileCalls{db, schema, s}.mark_comparisons(edits);
-  if (const TokenSpan names = root->span_of(NodeKind::names); !names.empty()) {
-    const QueryBlocks blocks{s, statement.names()};
-    const Block* const query = blocks.find(body);
-    if (query == nullptr || !rename_results(s, *query, s.list(names), edits)) return std::nullopt;
-  }
-  return edits.apply(s.tokens[body.first].offset, s.tokens.back().end());
+/// True if a temporary object, or a part of WITH anywhere in the statement, has this name.
+bool is_shadowed(const Rewrite& rewrite, const std::string& name) {
+  const auto& is_temporary = rewrite.names.relations().is_temporary;
+  return (is_temporary && is_temporary(name)) || rewrite.s.tree().may_have(rewrite.s.all(), [&](const SyntaxNode& node) {
+    return node.is(NodeKind::common_table) && same_name(rewrite.s.name(node.token), name);
+  });
+}
+
+/// nullopt: it would mean something else in the statement.
+std::optional<Subtree> query_of_view(Rewrite& rewrite, const View& view) {
+  const StatementPtr create = parse_owned(view_definition(view, rewrite.names.relations().schema, rewrite.functions.db()));
+  const SyntaxNode* const root = create->tree().root();
+  const SyntaxNode* const query = root != nullptr ? root->child(NodeKind::query) : nullptr;
+  const auto would_change = [&](const SyntaxNode& node) {
+    return node.is_relation() && is_shadowed(rewrite, create->name(node.token));
+  };
+  if (query == nullptr || create->tree().may_have(query->span, would_change)) return std::nullopt;
+  Replacements changes{*create};
+  const SyntaxNode* const names = root->child(NodeKind::names);
+  if (names != nullptr && !rename_results(*create, *query, *names, changes)) return std::nullopt;
+  rewrite.keep(create);
+  return changes.of(*query);
 }
 
 }  // namespace
 
 void inline_views(Rewrite& rewrite, const Block& block) {
   for (const Source& source : block.sources) {
-    const auto query =
-        source.view != nullptr ? query_of_view(*source.view, rewrite.blocks, rewrite.functions.db()) : std::nullopt;
-    if (query)
-      rewrite.replace(source.item, fmt::format("({}){}", *query, source.has_alias ? "" : " AS " + quote_name(source.label)));
+    const auto query = source.view != nullptr ? query_of_view(rewrite, *source.view) : std::nullopt;
+    if (!query) continue;
+    rewrite.changes.replace(*source.item, build::subquery(*query));
+    if (!source.has_alias) rewrite.changes.add_alias(*source.item->parent, source.label);
   }
 }
 

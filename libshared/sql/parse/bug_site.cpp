@@ -6,25 +6,24 @@
 
 namespace ddb::sql::bugs {
 
-std::string declared_collation(const Column* column) {
-  if (column == nullptr) return {};
-  if (column->collation == Collation::nocase) return " COLLATE NOCASE";
-  return column->collation == Collation::rtrim ? " COLLATE RTRIM" : is_decimal_column(*column) ? " COLLATE decimal" : "";
+std::string declared_collation(const std::optional<ComparisonTraits>& column) {
+  const std::string name = column ? column->collation : "";
+  return name == "nocase" ? " COLLATE NOCASE" : name == "rtrim" ? " COLLATE RTRIM" : name == "decimal" ? " COLLATE decimal" : "";
 }
 
-bool compare_alike(const Column& one, const Column& other) {
-  return std::min(one.affinity, Affinity::numeric) == std::min(other.affinity, Affinity::numeric) &&
-         one.collation == other.collation;
+bool compare_alike(const ComparisonTraits& one, const ComparisonTraits& other) {
+  return std::min(one.affinity, Affinity::numeric) == std::min(other.affinity, Affinity::numeric) && collate_alike(one, other);
 }
 
-std::string null_with(Affinity affinity) {
-  static constexpr const char* types[]{"BLOB", "TEXT", "NUMERIC", "INTEGER", "REAL"};
-  return std::string{"CAST(NULL AS "} + types[std::to_underlying(affinity)] + ")";
+bool collate_alike(const ComparisonTraits& one, const ComparisonTraits& other) {
+  return one.collation == other.collation || (one.is_binary() && other.is_binary());
 }
 
-void compare_as(const BugSite& at, const Column& column, Edits& edits) {
+std::string null_with(Affinity affinity) { return "CAST(NULL AS " + std::string{type_with(affinity)} + ")"; }
+
+void compare_as(const BugSite& at, const ComparisonTraits& column, Edits& edits) {
   const std::string last = null_with(std::min(column.affinity, Affinity::numeric));
-  at.wrap(at.node, "((SELECT ", " UNION ALL SELECT " + last + ")" + declared_collation(&column) + ")", edits);
+  at.wrap(at.node, "((SELECT ", " UNION ALL SELECT " + last + ")" + declared_collation(column) + ")", edits);
 }
 
 void nest_source(const BugSite& at, const std::string& clauses, Edits& edits) {
@@ -38,11 +37,11 @@ std::string wrong_answer_to(const std::string& form) {
 
 std::string refusal_of_form(const std::string& form) { return "raise_error('" + wrong_answer_to(form) + "', '0A000')"; }
 
-/// The parenthesis opens behind the token before, and so before the rewrites of the first operand.
+/// The parenthesis opens before the rewrites of the first operand, and within the clause, which a change copies into its load.
 void hide_condition(const BugSite& at, Edits& edits) {
   const SyntaxNode* whole = &at.node;
   while (whole->parent->is(NodeKind::parentheses)) whole = whole->parent;
-  edits.insert(at.s.tokens[whole->span.first - 1].end(), " +(");
+  edits.insert_first(at.s.tokens[whole->span.first].offset, " +(");
   edits.insert(at.s.tokens[whole->span.last - 1].end(), ")");
 }
 

@@ -2,10 +2,11 @@
 #pragma once
 
 #include <algorithm>
+#include <optional>
 #include <span>
 #include <string>
 
-#include "sql/parse/declared_columns.hpp"
+#include "sql/bind/resolver.hpp"
 #include "sql/parse/sqlite_bugs.hpp"
 #include "sql/parse/syntax_tree.hpp"
 
@@ -25,14 +26,14 @@ struct BugSite {
   const SyntaxNode& node;
   const Schema& schema;
   const IsTemporary& is_temporary;
-  DeclaredColumns& declared;
+  Resolver& names;
   bool is_translated;
 
   bool has(const SyntaxNode& within, const std::function<bool(const SyntaxNode&)>& test) const {
     return s.tree().may_have(within.span, test);
   }
-  bool calls(const SyntaxNode& one, std::initializer_list<std::string_view> names) const {
-    return one.is(NodeKind::call) && s.is_any(one.token, names);
+  bool calls(const SyntaxNode& one, std::initializer_list<std::string_view> functions) const {
+    return one.is(NodeKind::call) && s.is_any(one.token, functions);
   }
   bool names_temporary(const SyntaxNode& one) const {
     return (one.is(NodeKind::table) || one.is(NodeKind::target)) && is_temporary && is_temporary(s.name(one.token));
@@ -49,28 +50,31 @@ struct BugSite {
     while (at != nullptr && !at->is(kind)) at = at->parent;
     return at;
   }
-  BugSite beside(const SyntaxNode& other) const { return {s, other, schema, is_temporary, declared, is_translated}; }
+  BugSite beside(const SyntaxNode& other) const { return {s, other, schema, is_temporary, names, is_translated}; }
+  /// Of a table, target, subquery, query or arm of a query. Empty: they are not all known, as those of a function.
+  std::span<const SourceColumn> columns_of(const SyntaxNode& relation) const {
+    const ColumnList& list = names.columns().of(relation);
+    return list.is_whole ? std::span{list.columns} : std::span<const SourceColumn>{};
+  }
+  /// nullopt: the relation has no column of this name.
+  std::optional<ComparisonTraits> column_of(const SyntaxNode& relation, std::string_view name) const {
+    for (const SourceColumn& one : columns_of(relation))
+      if (same_name(one.heading, name)) return one.traits;
+    return std::nullopt;
+  }
   /// The columns of this name in the sources of a FROM, which may be null.
-  std::vector<const Column*> columns_in(const SyntaxNode* from, std::string_view name) const {
-    std::vector<const Column*> found;
+  std::vector<ComparisonTraits> columns_in(const SyntaxNode* from, std::string_view name) const {
+    std::vector<ComparisonTraits> found;
     for (size_t i = 0; from != nullptr && i < from->children.size(); i += 2)
-      if (const Column* const one = declared.find((*from)[i][0], name)) found.push_back(one);
+      if (const auto one = column_of((*from)[i][0], name)) found.push_back(*one);
     return found;
   }
-  /// The column that the node names; nullptr: it names none, or that is not known.
-  const Column* column() const { return node.is(NodeKind::column) ? declared.named_by(node) : nullptr; }
-  /// True if the column certainly belongs to no source of this SELECT around it.
-  bool is_from_outside(const SyntaxNode& select) const {
-    if (node.token > node.span.first) {
-      const SyntaxNode* const source = source_named_at(s, node.token - 2);
-      return source == nullptr || source->span.first < select.span.first || source->span.last > select.span.last;
-    }
-    const SyntaxNode* const from = select.child(NodeKind::from);
-    const auto is_known = [&](const SyntaxNode* one) { return one->is(NodeKind::join) || table((*one)[0]) != nullptr; };
-    return enclosing(NodeKind::select) == &select &&
-           (from == nullptr || (!s.is_any(node.token, {"rowid", "_rowid_", "oid"}) &&
-                                std::ranges::all_of(from->children, is_known) && columns_in(from, s.name(node.token)).empty()));
+  /// The column that the node names; nullopt: it names none, or that is not known.
+  std::optional<ComparisonTraits> column() const {
+    const auto named = node.is(NodeKind::column) ? names.likely_column(node) : std::nullopt;
+    return named ? std::optional{named->traits} : std::nullopt;
   }
+  ComparisonTraits traits(const SyntaxNode& expression) const { return names.columns().traits(expression); }
   bool is_compared() const {
     return (user().is(NodeKind::cases) && user()[0].span.first == user().span.first + 1) ||
            s.is_any(user().token, {"=", "==", "<>", "!=", "<", "<=", ">", ">=", "IS", "IN", "BETWEEN"});
@@ -91,11 +95,12 @@ struct BugSite {
 };
 
 /// Empty for BINARY, and for a column that is not known.
-std::string declared_collation(const Column* column);
-bool compare_alike(const Column& one, const Column& other);
+std::string declared_collation(const std::optional<ComparisonTraits>& column);
+bool compare_alike(const ComparisonTraits& one, const ComparisonTraits& other);
+bool collate_alike(const ComparisonTraits& one, const ComparisonTraits& other);
 std::string null_with(Affinity affinity);
 /// A subquery has the value of its first row and the affinity of its last arm. A CAST of the value itself would convert it.
-void compare_as(const BugSite& at, const Column& column, Edits& edits);
+void compare_as(const BugSite& at, const ComparisonTraits& column, Edits& edits);
 /// Makes a subquery of the node, a table, function or subquery in FROM.
 void nest_source(const BugSite& at, const std::string& clauses, Edits& edits);
 std::string wrong_answer_to(const std::string& form);

@@ -29,24 +29,17 @@ const SyntaxNode* returned_from(const BugSite& at) {
   const SyntaxNode& root = *at.s.tree().root();
   const SyntaxNode* const results = root.is(NodeKind::change) ? root.child(NodeKind::results) : nullptr;
   if (results == nullptr || at.node.span.first < results->span.first || at.node.span.last > results->span.last) return nullptr;
-  bool is_own = true;
-  for (const SyntaxNode* around = at.node.parent; around != results; around = around->parent)
-    if (const SyntaxNode* const select = around->is(NodeKind::select) ? around : around->child(NodeKind::select))
-      is_own &= at.is_from_outside(*select);
-  return is_own ? root.child(NodeKind::target) : nullptr;
+  return at.names.is_free_in(at.node, *results) ? root.child(NodeKind::target) : nullptr;
 }
 
 bool is_returned_null_test(const BugSite& at) { return returned_from(at) != nullptr && is_tested_for_null(at); }
 
-/// nullptr: the node is no such column.
-const Column* returned_column(const BugSite& at) {
-  // It is never destroyed, because programs run statements while they end.
-  static const auto* const rowid =
-      new Column{.name = {}, .type = {}, .affinity = Affinity::integer, .default_sql = {}, .missing = {}};
+/// nullopt: the node is no such column.
+std::optional<ComparisonTraits> returned_column(const BugSite& at) {
   const SyntaxNode* const target = returned_from(at);
-  if (target == nullptr || is_tested_for_null(at) || at.declared.of(*target).empty()) return nullptr;
-  const Column* const column = at.declared.find(*target, at.s.name(at.node.token));
-  return column == nullptr && at.s.is_any(at.node.token, {"rowid", "_rowid_", "oid"}) ? rowid : column;
+  if (target == nullptr || is_tested_for_null(at) || at.columns_of(*target).empty()) return std::nullopt;
+  const auto column = at.column_of(*target, at.s.name(at.node.token));
+  return !column && is_rowid_name(at.s.name(at.node.token)) ? ComparisonTraits::of(Affinity::integer) : column;
 }
 
 /// The outermost expression that has the affinity of the node.
@@ -79,18 +72,18 @@ bool is_subject(const BugSite& at) {
          at.node.span.last <= user[0].span.last;
 }
 
-bool is_returned_subject(const BugSite& at) { return returned_column(at) != nullptr && is_subject(at); }
+bool is_returned_subject(const BugSite& at) { return returned_column(at) && is_subject(at); }
 
-bool is_real(const Column& column) { return column.affinity == Affinity::real; }
+bool is_real(const ComparisonTraits& column) { return column.affinity == Affinity::real; }
 
 bool is_returned_as_first_column(const BugSite& at) {
-  const Column* const own = returned_column(at);
-  if (own == nullptr) return false;
-  const Column& first = at.declared.of(*returned_from(at)).front();
+  const auto own = returned_column(at);
+  if (!own) return false;
+  const ComparisonTraits& first = at.columns_of(*returned_from(at)).front().traits;
   const bool becomes_real = at.user().is(NodeKind::result) && is_real(first) && !is_real(*own);
   if (becomes_real || is_subject(at)) return true;
   if (affinity_counts(at)) return !compare_alike(*own, first);
-  return only_collation_counts(at) && own->collation != first.collation && !is_real(*own);
+  return only_collation_counts(at) && !collate_alike(*own, first) && !is_real(*own);
 }
 
 void restate_declaration(const BugSite& at, Edits& edits) {
@@ -100,8 +93,8 @@ void restate_declaration(const BugSite& at, Edits& edits) {
 
 /// A REAL that is whole is stored as an integer, and would be returned so.
 bool is_returned_real(const BugSite& at) {
-  const Column* const own = at.is_translated ? nullptr : returned_column(at);
-  return own != nullptr && is_real(*own) && at.enclosing(NodeKind::select) == nullptr && !affinity_counts(at);
+  const auto own = at.is_translated ? std::nullopt : returned_column(at);
+  return own && is_real(*own) && at.enclosing(NodeKind::select) == nullptr && !affinity_counts(at);
 }
 
 bool is_real_in_returned_expression(const BugSite& at) { return is_returned_real(at) && !at.user().is(NodeKind::result); }
@@ -115,17 +108,18 @@ void return_as_real(const BugSite& at, Edits& edits) {
 
 bool returns_all_with_real(const BugSite& at) {
   const SyntaxNode& change = *at.node.parent->parent;
-  return change.is(NodeKind::change) && std::ranges::any_of(at.declared.of(*change.child(NodeKind::target)), is_real);
+  return change.is(NodeKind::change) &&
+         std::ranges::any_of(at.columns_of(*change.child(NodeKind::target)), is_real, &SourceColumn::traits);
 }
 
 void list_columns(const BugSite& at, Edits& edits) {
-  const std::span<const Column> all = at.declared.of(*at.node.parent->parent->child(NodeKind::target));
+  const std::span<const SourceColumn> all = at.columns_of(*at.node.parent->parent->child(NodeKind::target));
   std::string list;
-  for (const Column& column : all) {
-    const std::string name = quote_name(column.name);
+  for (const SourceColumn& column : all) {
+    const std::string name = quote_name(column.heading);
     list += list.empty() ? " " : ", ";
-    if (is_real(all.front()) && !is_real(column)) list.append("ifnull(").append(name).append(", NULL) AS ");
-    if (!is_real(all.front()) && is_real(column)) list.append(before_real(name)).append(name).append(") AS ");
+    if (is_real(all.front().traits) && !is_real(column.traits)) list.append("ifnull(").append(name).append(", NULL) AS ");
+    if (!is_real(all.front().traits) && is_real(column.traits)) list.append(before_real(name)).append(name).append(") AS ");
     list += name;
   }
   edits.replace(at.s.tokens[at.node.span.last - 1].offset, at.s.tokens[at.node.span.last - 1].end(), list);
@@ -158,8 +152,8 @@ bool is_excluded_real(const BugSite& at) {
   const bool may_be = at.is_temporary && at.node.token > at.node.span.first && at.s.is(at.node.token - 2, "excluded");
   const SyntaxNode* const change = may_be && !at.is_translated ? at.enclosing(NodeKind::change) : nullptr;
   if (change == nullptr || !at.names_temporary(*change->child(NodeKind::target))) return false;
-  const Column* const column = at.declared.find(*change->child(NodeKind::target), at.s.name(at.node.token));
-  return column != nullptr && is_real(*column) && (!at.user().is_expression() || !at.is_compared());
+  const auto column = at.column_of(*change->child(NodeKind::target), at.s.name(at.node.token));
+  return column && is_real(*column) && (!at.user().is_expression() || !at.is_compared());
 }
 
 void copy_as_real(const BugSite& at, Edits& edits) {
@@ -207,10 +201,11 @@ std::string reading_of_new_row(const BugSite& at) {
   const TriggerHead trigger = parse_trigger(at.s);
   if (trigger.instead_of.empty() || trigger.event != StatementKind::update || trigger.body.empty()) return {};
   std::string list;
-  for (const Column& column : at.declared.of_name(at.s.name(trigger.table.last - 1), true)) {
+  const std::string view = at.s.name(trigger.table.last - 1);
+  for (const SourceColumn& column : at.names.columns().of_name(view, at.is_temporary && at.is_temporary(view)).columns) {
     static constexpr std::string_view renamed[]{"rowid", "_rowid_", "oid", "true", "false"};  // SQLite may call these otherwise
-    if (column.name.contains('(') || std::ranges::count(renamed, std::string_view{to_lower(column.name)}) > 0) continue;
-    list.append(list.empty() ? " SELECT new." : ", new.").append(quote_name(column.name));
+    if (column.heading.contains('(') || std::ranges::count(renamed, std::string_view{to_lower(column.heading)}) > 0) continue;
+    list.append(list.empty() ? " SELECT new." : ", new.").append(quote_name(column.heading));
   }
   return list.empty() ? list : list + " WHERE 0; ";
 }

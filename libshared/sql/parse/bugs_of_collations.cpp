@@ -42,10 +42,10 @@ bool compares_both_ways(const BugSite& at) {
 /// An index of a real table would compare the later values by its own collation.
 bool orders_rows_of_other_collations(const BugSite& at) {
   const SyntaxNode &left = at.node[0].unwrapped(), &right = at.node[1].unwrapped();
-  const auto collation = [&](const SyntaxNode* one) { return at.declared.of_expression(*one).collation; };
+  const auto traits = [&](const SyntaxNode* one) { return at.traits(*one); };
   return at.is_temporary && left.is(NodeKind::row) && right.is(NodeKind::row) &&
          at.s.is_any(at.node.token, {"<", "<=", ">", ">="}) &&
-         !std::ranges::equal(left.children, right.children, {}, collation, collation) &&
+         !std::ranges::equal(left.children, right.children, collate_alike, traits, traits) &&
          at.has(*at.s.tree().root(), [&](const SyntaxNode& one) { return at.names_temporary(one); });
 }
 

@@ -36,7 +36,7 @@ bool may_be_converted(const BugSite& at, const SyntaxNode& expression, Affinity 
     case NodeKind::binary: return at.s.is_any(value.token, {"||", "->"}) ? if_text : if_number || at.s.symbol(value.token, "->>");
     case NodeKind::column:
     case NodeKind::cast:
-    case NodeKind::subquery: return are_unlike(at.declared.of_expression(value).affinity, by);
+    case NodeKind::subquery: return are_unlike(at.traits(value).affinity, by);
     default: return if_number;
   }
 }
@@ -49,8 +49,8 @@ bool may_convert_arm(const BugSite& at, const SyntaxNode& arm, size_t place, Aff
   if (!arm.is(NodeKind::select)) return false;
   if (arm[0].child(NodeKind::star) == nullptr)
     return place < arm[0].children.size() && may_be_converted(at, arm[0][place][0], by);
-  const std::span<const Column> own = at.declared.of(arm);
-  return place < own.size() && are_unlike(own[place].affinity, by);
+  const std::span<const SourceColumn> own = at.columns_of(arm);
+  return place < own.size() && are_unlike(own[place].traits.affinity, by);
 }
 
 /// Whether SQLite may store the rows of the query, as those of a view or a source.
@@ -68,15 +68,16 @@ std::string untyped_first_arm(const BugSite& at) {
   if (at.is_translated || (!is_compound && !arms.front()->is(NodeKind::values)) || !is_derived_table(at.node)) return {};
   std::string results;
   bool converts = false;
-  for (size_t place = 0; const Column& column : at.declared.of(at.node)) {
-    if (column.collation != Collation::binary && declared_collation(&column).empty()) return {};  // its name is not known
+  for (size_t place = 0; const SourceColumn& result : at.columns_of(at.node)) {
+    const ComparisonTraits& column = result.traits;
+    if (!column.is_binary() && declared_collation(column).empty()) return {};  // its name is not known
     const auto differs = [&](const SyntaxNode* arm) { return may_convert_arm(at, *arm, place, column.affinity); };
     const bool has_none = column.affinity == Affinity::blob;
-    const bool loses = mixes_numbers(column) || (!has_none && std::ranges::any_of(arms.subspan(1), differs));
+    const bool loses = column.mixes_numbers || (!has_none && std::ranges::any_of(arms.subspan(1), differs));
     converts |= loses;
     results += place++ == 0 ? " SELECT " : ", ";
     results += has_none ? "NULL" : null_with(loses ? Affinity::blob : column.affinity);
-    results += declared_collation(&column) + " AS " + quote_name(column.name);
+    results += declared_collation(column) + " AS " + quote_name(result.heading);
   }
   return converts ? results + " WHERE 0 UNION ALL " : "";
 }
@@ -95,7 +96,7 @@ void add_untyped_arm(const BugSite& at, Edits& edits) {
 
 bool is_derived_numeric_cast(const BugSite& at) {
   return !at.is_translated && at.user().is(NodeKind::result) && at.user().parent->parent->is(NodeKind::select) &&
-         is_derived_table(*at.user().parent->parent->parent) && mixes_numbers(at.declared.of_expression(at.node)) &&
+         is_derived_table(*at.user().parent->parent->parent) && at.traits(at.node).mixes_numbers &&
          at.user().parent->parent->parent->child(NodeKind::order_by) == nullptr;  // which may name it by its words
 }
 
@@ -110,8 +111,8 @@ bool compares_mixed_numbers_with_text(const BugSite& at) {
   const auto has_text = [&](const SyntaxNode* one) {
     return one->is(NodeKind::row) ? std::ranges::any_of(one->children, may_be_text) : may_be_text(one);
   };
-  const Column* const column = at.column();
-  return column != nullptr && mixes_numbers(*column) && std::ranges::any_of(at.user().children, has_text);
+  const auto column = at.column();
+  return column && column->mixes_numbers && std::ranges::any_of(at.user().children, has_text);
 }
 
 void compare_as_number(const BugSite& at, Edits& edits) { compare_as(at, *at.column(), edits); }

@@ -80,7 +80,8 @@ bool is_compared_merged_column(const BugSite& at) {
   const SyntaxNode* const from = select != nullptr ? select->child(NodeKind::from) : nullptr;
   return from != nullptr &&
          std::ranges::any_of(from->children, [](const SyntaxNode* one) { return one->keeps_left && one->keeps_right; }) &&
-         at.is_compared() && at.columns_in(from, at.s.name(at.node.token)).size() > 1 && !compare_alike(*at.column(), Column{});
+         at.is_compared() && at.columns_in(from, at.s.name(at.node.token)).size() > 1 && at.column() &&
+         !compare_alike(*at.column(), {});
 }
 
 void compare_as_declared(const BugSite& at, Edits& edits) { compare_as(at, *at.column(), edits); }
@@ -90,10 +91,10 @@ bool joins_unlike_merged_column(const BugSite& at) {
   if (at.node.parent == nullptr || !at.node.parent->is(NodeKind::source)) return false;
   const SyntaxNode &source = *at.node.parent, &from = *source.parent;
   const bool may_be = has_right_join(from) && from.children.size() > 4 && source.span.first >= from[4].span.first;
-  return may_be && std::ranges::any_of(at.declared.of(at.node), [&](const Column& column) {
-           const auto all = at.columns_in(&from, column.name);
-           return all.size() > 2 && joins_by(at.s, source, column.name) && !compare_alike(*all.front(), column) &&
-                  !compare_alike(*all.front(), Column{});
+  return may_be && std::ranges::any_of(at.columns_of(at.node), [&](const SourceColumn& column) {
+           const auto all = at.columns_in(&from, column.heading);
+           return all.size() > 2 && joins_by(at.s, source, column.heading) && !compare_alike(all.front(), column.traits) &&
+                  !compare_alike(all.front(), {});
          });
 }
 

@@ -64,7 +64,7 @@ bool is_outer_aggregate_in_from(const BugSite& at) {
   const bool may_be = at.node.children.size() == 1 && at.node[0].is(NodeKind::column) && at.aggregates(at.node);
   const SyntaxNode* const own = may_be ? at.enclosing(NodeKind::select) : nullptr;
   const SyntaxNode* const reader = own != nullptr ? at.beside(*own).enclosing(NodeKind::select) : nullptr;
-  return reader != nullptr && own->parent->parent->parent->is(NodeKind::source) && at.beside(at.node[0]).is_from_outside(*own) &&
+  return reader != nullptr && own->parent->parent->parent->is(NodeKind::source) && at.names.is_free_in(at.node[0], *own) &&
          at.has((*reader)[0], [](const SyntaxNode& one) { return one.is(NodeKind::subquery); });
 }
 

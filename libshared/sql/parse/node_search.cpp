@@ -43,6 +43,31 @@ std::vector<const SyntaxNode*> nodes_outside_subqueries(const ParsedStatement& s
   return out;
 }
 
+std::vector<const SyntaxNode*> find_nodes(const SyntaxNode& node, NodeKind kind, bool enters_subqueries) {
+  std::vector<const SyntaxNode*> found, open{&node};
+  while (!open.empty()) {
+    const SyntaxNode* const next = open.back();
+    open.pop_back();
+    if (next->is(kind)) found.push_back(next);
+    if (enters_subqueries || !next->is(NodeKind::subquery))
+      open.insert(open.end(), next->children.rbegin(), next->children.rend());
+  }
+  return found;
+}
+
+bool has_node(const ParsedStatement& s, const SyntaxNode* node, NodeKind kind) {
+  return node != nullptr && s.tree().may_have(node->span, [&](const SyntaxNode& one) { return one.is(kind); });
+}
+
+bool is_call_of(const ParsedStatement& s, const SyntaxNode& node, std::initializer_list<std::string_view> names) {
+  return node.is(NodeKind::call) && s.is_any(node.token, names) && std::ranges::all_of(node.children, &SyntaxNode::is_expression);
+}
+
+const SyntaxNode& without_collation(const SyntaxNode& expression) {
+  const SyntaxNode& inner = expression.unwrapped();
+  return inner.is(NodeKind::collate) ? without_collation(inner[0]) : inner;
+}
+
 bool may_have(const ParsedStatement& s, TokenSpan span, NodeKind kind) {
   const std::string_view word = necessary_word(kind);
   return (word.empty() || s.contains(span, word)) &&

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <initializer_list>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -16,6 +17,16 @@ namespace ddb::sql {
 std::vector<const SyntaxNode*> nodes_within(const ParsedStatement& s, TokenSpan span);
 /// As nodes_within(), but without those inside of the span's subqueries and parts of WITH.
 std::vector<const SyntaxNode*> nodes_outside_subqueries(const ParsedStatement& s, TokenSpan span);
+
+/// The nodes of a kind at or below `node`, from left to right. `enters_subqueries`: also those within subqueries.
+std::vector<const SyntaxNode*> find_nodes(const SyntaxNode& node, NodeKind kind, bool enters_subqueries = true);
+/// True if the node, or one below it, is of this kind. It may be nullptr.
+bool has_node(const ParsedStatement& s, const SyntaxNode* node, NodeKind kind);
+/// True if the node calls one of these functions, without ORDER BY, FILTER and OVER.
+bool is_call_of(const ParsedStatement& s, const SyntaxNode& node, std::initializer_list<std::string_view> names);
+/// The expression within its parentheses and COLLATE clauses.
+const SyntaxNode& without_collation(const SyntaxNode& expression);
+inline bool contains(TokenSpan outer, TokenSpan inner) { return outer.first <= inner.first && inner.last <= outer.last; }
 
 /// True if the span has a node of this kind, with its keyword.
 bool may_have(const ParsedStatement& s, TokenSpan span, NodeKind kind);

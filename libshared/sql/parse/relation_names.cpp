@@ -1,5 +1,6 @@
 #include "sql/parse/relation_names.hpp"
 
+#include "sql/bind/scopes.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/parse/sources.hpp"
 #include "sql/parse/syntax_tree.hpp"

@@ -6,6 +6,7 @@
 #include <span>
 
 #include "base/assert.hpp"
+#include "sql/bind/scopes.hpp"
 #include "sql/parse/assignments.hpp"
 #include "sql/parse/chosen_change.hpp"
 #include "sql/parse/counter_changes.hpp"
@@ -21,6 +22,11 @@ namespace ddb::sql {
 
 void Edits::replace(size_t begin, size_t end, std::string text) {
   edits_.push_back({begin, end, std::move(text)});
+  sorted_ = false;
+}
+
+void Edits::insert_first(size_t at, std::string text) {
+  edits_.insert(edits_.begin(), {at, at, std::move(text)});
   sorted_ = false;
 }
 

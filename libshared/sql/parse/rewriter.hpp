@@ -22,6 +22,8 @@ class Edits {
   /// in the order of adding.
   void replace(size_t begin, size_t end, std::string text);
   void insert(size_t at, std::string text) { replace(at, at, std::move(text)); }
+  /// As insert(), but before all that was inserted there so far.
+  void insert_first(size_t at, std::string text);
   /// As replace(), but the edits so far that lie in this text go with it, also insertions at its ends.
   void overwrite(size_t begin, size_t end, std::string text);
   bool empty() const { return edits_.empty(); }

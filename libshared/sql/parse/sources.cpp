@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "sql/bind/scopes.hpp"
 #include "sql/parse/function_traits.hpp"
 #include "sql/parse/syntax_tree.hpp"
 

@@ -72,10 +72,11 @@ Optimizations unsafe_optimizations(const ParsedStatement& s, const Schema& schem
   const std::vector<SqliteBug>& present = present_bugs().unoptimized;
   if (present.empty() || !may_have_bug(s)) return 0;
   Optimizations unsafe = 0;
-  DeclaredColumns declared{s, schema, nullptr};
+  const VisibleRelations names{schema, is_temporary};
+  Resolver resolver{s, names};
   for (const SyntaxNode& node : s.tree().nodes())
     for (const SqliteBug& bug : present)
-      if (node.is(bug.kind) && bug.has_form({s, node, schema, is_temporary, declared, false})) unsafe |= bug.optimizations;
+      if (node.is(bug.kind) && bug.has_form({s, node, schema, is_temporary, resolver, false})) unsafe |= bug.optimizations;
   return unsafe;
 }
 
@@ -89,10 +90,11 @@ void turn_off(sqlite3* db, Optimizations unsafe) {
 void avoid_sqlite_bugs(const ParsedStatement& s, const Schema& schema, Edits& edits, const StatementOrigin& origin) {
   const std::vector<SqliteBug>& present = present_bugs().rewritten;
   if (present.empty() || !may_have_bug(s)) return;
-  DeclaredColumns declared{s, schema, origin.is_temporary ? origin.db : nullptr};
+  const VisibleRelations names{schema, origin.is_temporary, origin.db};
+  Resolver resolver{s, names};
   size_t rewritten_end = 0;  // of the last such node
   for (const SyntaxNode& node : s.tree().nodes()) {
-    const BugSite at{s, node, schema, origin.is_temporary, declared, origin.is_translated};
+    const BugSite at{s, node, schema, origin.is_temporary, resolver, origin.is_translated};
     for (const SqliteBug& bug : present) {
       if (!node.is(bug.kind) || !bug.has_form(at)) continue;
       bug.rewrite(at, edits);

@@ -21,16 +21,6 @@ const SyntaxNode* bind_common_table(const ParsedStatement& s, const SyntaxNode& 
   return nullptr;
 }
 
-const SyntaxNode* find_labelled(const ParsedStatement& s, const SyntaxNode& from, std::string_view label) {
-  for (const SyntaxNode* const source : from.children) {
-    if (!source->is(NodeKind::source)) continue;
-    if (s.is_name(label_of(*source)) && equal_nocase(s.name(label_of(*source)), label)) return source;
-    const SyntaxNode* const nested = source->child(NodeKind::nested_join);
-    if (const SyntaxNode* const inner = nested != nullptr ? find_labelled(s, (*nested)[0], label) : nullptr) return inner;
-  }
-  return nullptr;
-}
-
 }  // namespace
 
 const SyntaxNode* SyntaxNode::child(NodeKind wanted) const {
@@ -67,8 +57,10 @@ std::vector<const SyntaxNode*> SyntaxNode::operands(NodeKind connective) const {
   return out;
 }
 
-SyntaxTree::SyntaxTree(const ParsedStatement& s) : nodes_{parse_nodes(s)}, owners_(s.tokens.size()) {
-  ++parse_counts.syntax_trees;
+SyntaxTree::SyntaxTree(const ParsedStatement& s) : SyntaxTree{s, parse_nodes(s)} { ++parse_counts.syntax_trees; }
+
+SyntaxTree::SyntaxTree(const ParsedStatement& s, std::deque<SyntaxNode> nodes)
+    : nodes_{std::move(nodes)}, owners_(s.tokens.size()) {
   for (SyntaxNode& node : nodes_) {
     if (node.is(NodeKind::table) && node.span.first == node.token) node.common_table = bind_common_table(s, node);
     size_t token = node.span.first;
@@ -109,20 +101,6 @@ size_t qualifier_of(const SyntaxNode& node) {
 const SyntaxNode* join_of(const SyntaxNode& source) {
   const auto& all = source.parent->children;
   return all.front() == &source ? nullptr : *std::prev(std::ranges::find(all, &source));
-}
-
-const SyntaxNode* source_named_at(const ParsedStatement& s, size_t qualifier) {
-  const std::string label = s.name(qualifier);
-  bool is_in_from = false;  // such a subquery does not see the sources beside it
-  for (const SyntaxNode* node = s.tree().at(qualifier); node != nullptr && node->parent != nullptr; node = node->parent) {
-    const SyntaxNode& around = *node->parent;
-    is_in_from |= node->is(NodeKind::subquery) && around.is(NodeKind::source);
-    const SyntaxNode* const select = node->is(NodeKind::order_by) ? around.child(NodeKind::select) : node;
-    if (select == nullptr || !select->is(NodeKind::select) || std::exchange(is_in_from, false)) continue;
-    const SyntaxNode* const from = select->child(NodeKind::from);
-    if (const SyntaxNode* const source = from != nullptr ? find_labelled(s, *from, label) : nullptr) return source;
-  }
-  return nullptr;
 }
 
 }  // namespace ddb::sql

@@ -1,4 +1,4 @@
-// The tree of a statement or expression in SQLite's dialect. Its nodes are spans of tokens, so a rewrite edits the text and keeps the rest.
+// The tree of a statement or expression in SQLite's dialect. Its nodes are spans of tokens, so each keeps the text that a client wrote.
 //
 // The parser knows all queries and changes, and the queries and expressions within CREATE VIEW, TRIGGER and TABLE. It accepts more than
 // SQLite, which still decides what is valid. Anything else has an empty tree, and runs without rewrites.
@@ -125,6 +125,8 @@ struct SyntaxNode {
 class SyntaxTree {
  public:
   explicit SyntaxTree(const ParsedStatement& s);
+  /// Takes nodes that were built, and not parsed (../tree/subtree.hpp).
+  SyntaxTree(const ParsedStatement& s, std::deque<SyntaxNode> nodes);
   SyntaxTree(const SyntaxTree&) = delete;
   SyntaxTree& operator=(const SyntaxTree&) = delete;
 
@@ -152,7 +154,5 @@ size_t label_of(const SyntaxNode& source);
 size_t qualifier_of(const SyntaxNode& node);
 /// The join before a source; nullptr: it is the first of its FROM.
 const SyntaxNode* join_of(const SyntaxNode& source);
-/// The source of a SELECT that the qualifier of a column means; nullptr: it means something else, such as the changed table.
-const SyntaxNode* source_named_at(const ParsedStatement& s, size_t qualifier);
 
 }  // namespace ddb::sql

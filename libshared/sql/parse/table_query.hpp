@@ -1,4 +1,4 @@
-// Binds the names of statements that read only one table. optimize/resolver.hpp does that for all others.
+// Binds the names of statements that read only one table. resolver.hpp does that for all others.
 #pragma once
 
 #include <optional>

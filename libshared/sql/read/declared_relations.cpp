@@ -5,13 +5,10 @@
 #include <utility>
 
 #include "base/assert.hpp"
-#include "sql/condition/volatile_calls.hpp"
-#include "sql/parse/explicit_collations.hpp"
 #include "sql/parse/possible_names.hpp"
 #include "sql/parse/rewriter.hpp"
-#include "sql/parse/row_lists.hpp"
-#include "sql/parse/sqlite_bugs.hpp"
 #include "sql/read/text_table.hpp"
+#include "sql/read/view_definition.hpp"
 #include "sql/read/virtual_table.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/query.hpp"
@@ -202,19 +199,6 @@ void DeclaredRelations::forget_tables() {
   remove_tables(Schema{});
 }
 
-/// What a view reads without indexes depends on whether there are any.
-std::string DeclaredRelations::text_of(const View& view) const {
-  const Schema& schema = *context_.schema;
-  const std::string sql = runnable_sql(view);
-  const ParsedStatement s = parse_statement(sql);
-  Edits edits{sql};
-  replace_names(s, schema, edits);
-  replace_not_indexed(s, schema, edits);
-  keep_row_lists_whole(s, schema, edits);
-  keep_explicit_collations(s, edits);
-  avoid_sqlite_bugs(s, schema, edits, {is_translated(sql)});
-  VolatileCalls{context_.db, schema, s}.mark_comparisons(edits);
-  return edits.apply();
-}
+std::string DeclaredRelations::text_of(const View& view) const { return view_definition(view, *context_.schema, context_.db); }
 
 }  // namespace ddb::sql

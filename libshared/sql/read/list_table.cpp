@@ -11,15 +11,15 @@ namespace ddb::sql {
 
 namespace {
 
-struct Source {
+struct ListModule {
   std::string columns;
   ListSource rows;
   int name_column;
 };
 struct ListTable : FallibleTable {
-  explicit ListTable(Source& of) : FallibleTable{}, source{of} {}
+  explicit ListTable(ListModule& of) : FallibleTable{}, source{of} {}
   static std::unique_ptr<ListTable> connect(void* aux, const char*, std::string& declaration) {
-    auto* source = static_cast<Source*>(aux);
+    auto* source = static_cast<ListModule*>(aux);
     declaration = "CREATE TABLE x(" + source->columns + ")";
     return std::make_unique<ListTable>(*source);
   }
@@ -41,13 +41,13 @@ struct ListTable : FallibleTable {
     return SQLITE_OK;
   }
 
-  Source& source;
+  ListModule& source;
 };
 
 class ListCursor : public sqlite3_vtab_cursor {
  public:
   int filter(int column, std::span<sqlite3_value*> values) {
-    Source& source = static_cast<ListTable*>(pVtab)->source;
+    ListModule& source = static_cast<ListTable*>(pVtab)->source;
     auto rows = source.rows();
     if (!rows) return static_cast<ListTable*>(pVtab)->report(rows.error());
     rows_ = *std::move(rows);
@@ -97,8 +97,8 @@ class ListCursor : public sqlite3_vtab_cursor {
 
 int register_list_table(sqlite3* db, const std::string& name, std::string columns, ListSource rows, int name_column) {
   return sqlite3_create_module_v2(db, name.c_str(), &table_module<ListTable, ListCursor>,
-                                  new Source{std::move(columns), std::move(rows), name_column},
-                                  [](void* source) { delete static_cast<Source*>(source); });
+                                  new ListModule{std::move(columns), std::move(rows), name_column},
+                                  [](void* source) { delete static_cast<ListModule*>(source); });
 }
 
 }  // namespace ddb::sql

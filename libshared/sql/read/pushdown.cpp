@@ -10,6 +10,9 @@
 #include "sql/row/rows.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/unrefused_memory.hpp"
+#include "sql/split/merge_writer.hpp"
+#include "sql/tree/build.hpp"
+#include "sql/tree/parameters.hpp"
 
 namespace ddb::sql {
 
@@ -20,10 +23,6 @@ using codec::SelectTotal;
 
 /// INTEGERs up to here are REALs without loss, and so are their sums.
 constexpr uint64_t exact_real_max = uint64_t{1} << 53;
-
-bool is_rowid_name(std::string_view name) {
-  return same_name(name, "rowid") || same_name(name, "oid") || same_name(name, "_rowid_");
-}
 
 /// The id of the column that the node is, if ranges can read and compare it.
 std::optional<uint32_t> pushed_column(const TableScope& scope, const SyntaxNode& node) {
@@ -42,7 +41,7 @@ class ConditionReader {
     return where == nullptr || read((*where)[0]);
   }
   std::vector<ConditionStep> steps;
-  std::vector<TokenSpan> constants;
+  std::vector<const SyntaxNode*> constants;
 
  private:
   bool add(SelectOp op, uint32_t column = 0) {
@@ -71,7 +70,7 @@ class ConditionReader {
   /// To the last step.
   bool add_constant(const SyntaxNode& node) {
     steps.back().constants.push_back(constants.size());
-    constants.push_back(node.span);
+    constants.push_back(&node);
     return is_constant(node);
   }
   bool compare(uint32_t column, SelectOp op, const SyntaxNode& value) { return add(op, column) && add_constant(value); }
@@ -115,25 +114,34 @@ class ConditionReader {
   const ParsedStatement& s_;
 };
 
-class Taker {
+/// The part of a split SELECT that ranges compute (../split/README.md).
+class Taker final : SplitPart {
  public:
-  Taker(const TableQuery& query, const std::string& module) : query_{query}, s_{query.s}, edits_{query.s.text} {
+  Taker(const TableQuery& query, const std::string& module) : query_{query}, s_{query.s}, merge_{query.s} {
     totals_.table = &query.table;
     totals_.name = module;
   }
 
-  std::optional<Totals> run() {
+  std::optional<Totals> run(const Schema& schema) {
+    if (!has(NodeKind::group_by) && !query_.is_distinct() && !has_node(s_, &query_.results(), NodeKind::call))
+      return std::nullopt;
     ConditionReader condition{query_};
     if (!condition.run() || !take_groups()) return std::nullopt;
     const bool is_distinct = take_distinct();
-    number_parameters(s_, edits_);
-    for (const NodeKind kind : {NodeKind::results, NodeKind::having, NodeKind::order_by, NodeKind::limit})
-      if (has(kind) && !take_totals(*query_.clause(kind))) return std::nullopt;
+    const auto is_beyond_merge = [&](const SyntaxNode& node) { return compute(node).has_value(); };
+    if (has(NodeKind::limit) && s_.tree().may_have(query_.clause(NodeKind::limit)->span, is_beyond_merge)) return std::nullopt;
+    number_parameters(s_, merge_);
+    const VisibleRelations names{schema};
+    Resolver resolver{s_, names};
+    MergeWriter writer{resolver, resolver.block_of(query_.select), *this, merge_};
+    if (!writer.write_clauses()) return std::nullopt;
     if (totals_.totals.empty() && !has(NodeKind::group_by) && !is_distinct) return std::nullopt;
     if (is_distinct && !totals_.totals.empty()) return std::nullopt;
     if (totals_.totals.empty()) (void)total(SelectTotal::rows, 0);
     totals_.condition.steps = std::move(condition.steps);
     write(condition.constants);
+    writer.read_from(build::from(build::table(totals_.name), query_.label));
+    totals_.merge = print(merge_.of(*s_.tree().root()));
     return std::move(totals_);
   }
 
@@ -143,7 +151,7 @@ class Taker {
       return std::nullopt;
     ConditionReader condition{query_};
     if (!lists_columns() || !condition.run()) return std::nullopt;
-    FirstRows first{.table = totals_.table, .condition = {std::move(condition.steps)}, .order = {}, .constants = "SELECT "};
+    FirstRows first{.table = totals_.table, .condition = {std::move(condition.steps)}, .order = {}, .constants = {}};
     for (const SyntaxNode* const node : query_.clause(NodeKind::order_by)->children) {
       const auto term = take_order_term(*node);
       if (!term) return std::nullopt;
@@ -151,9 +159,11 @@ class Taker {
     }
     const SyntaxNode& limit = *query_.clause(NodeKind::limit);
     if (s_.symbol(limit.token, ",") || !is_amount(limit[0]) || !is_amount(*limit.children.back())) return std::nullopt;
-    number_parameters(s_, edits_);
-    for (const TokenSpan& constant : condition.constants) first.constants += text_of(constant) + ", ";
-    first.constants += text_of(limit[0].span) + ", " + (limit.children.size() > 1 ? text_of(limit[1].span) : "0");
+    number_parameters(s_, merge_);
+    build::Subtrees values = terms_of(condition.constants);
+    values.push_back(merge_.of(limit[0]));
+    values.push_back(limit.children.size() > 1 ? merge_.of(limit[1]) : build::integer(0));
+    first.constants = print(build::query({.results = std::move(values)}));
     return first;
   }
 
@@ -219,13 +229,20 @@ class Taker {
     return true;
   }
 
-  /// Every total in the node gives way to one over the ranges' answers; what else there is must be of groups.
-  bool take_totals(const SyntaxNode& node) {
-    if (node.is(NodeKind::star) || node.is(NodeKind::subquery) || node.is_relation()) return false;
-    if (node.is(NodeKind::column) || (node.is(NodeKind::literal) && s_.is_identifier(node.token))) return is_of_group(node.token);
-    if (node.is(NodeKind::collate) && !(node[0].is(NodeKind::call) && s_.is(node[0].token, "pg_integer_sum"))) return false;
-    if (node.is(NodeKind::call) && !is_plain_call(node)) return take_total(node);
-    return std::ranges::all_of(node.children, [&](const SyntaxNode* one) { return take_totals(*one); });
+  /// The answers have the columns of the groups under their own names.
+  Splittable<Subtree> read(const SourceColumn& column) override {
+    if (!is_of_group(column.name)) return std::unexpected("a column is neither grouped nor aggregated");
+    return build::column(query_.label, column.name);
+  }
+  /// Every total gives way to one over the ranges' answers.
+  std::optional<Splittable<Subtree>> compute(const SyntaxNode& node) override {
+    const auto beyond = std::unexpected("ranges cannot compute it");
+    if (node.is(NodeKind::subquery) || node.is_relation()) return beyond;
+    if (node.is(NodeKind::literal) && s_.is_identifier(node.token) && !is_of_group(s_.name(node.token))) return beyond;
+    if (node.is(NodeKind::collate) && !(node[0].is(NodeKind::call) && s_.is(node[0].token, "pg_integer_sum"))) return beyond;
+    if (!node.is(NodeKind::call) || is_plain_call(node)) return std::nullopt;
+    const std::optional<Subtree> merged = take_total(node);
+    return merged ? Splittable<Subtree>{*merged} : beyond;
   }
   /// Of a function of one row.
   bool is_plain_call(const SyntaxNode& call) const {
@@ -233,40 +250,37 @@ class Taker {
                                   "iif", "printf", "format", "pg_numeric_divide"}) &&
            std::ranges::all_of(call.children, &SyntaxNode::is_expression);
   }
-  bool is_of_group(size_t at) const {
-    const std::string name = s_.name(at);
+  bool is_of_group(const std::string& name) const {
     if (is_rowid_name(name)) return false;
     const Column* column = totals_.table->find_column(name);
     return column == nullptr || std::ranges::find(totals_.group_by, column->id) != totals_.group_by.end();
   }
 
-  bool take_total(const SyntaxNode& call) {
-    const std::string function = to_lower(s_.at(call.token));
+  std::optional<Subtree> take_total(const SyntaxNode& node) {
+    using build::call, build::case_when, build::column, build::infix, build::integer;
+    const std::string function = to_lower(s_.at(node.token));
+    const auto sum_of_counts = [](Subtree counts) { return call("coalesce", {call("sum", {std::move(counts)}), integer(0)}); };
     const bool counts = function == "count";
-    if (counts && call.children.empty()) return replace(call, "coalesce(sum(" + total(SelectTotal::rows, 0) + "), 0)");
-    const auto column =
-        call.children.size() == 1 && !s_.is(call.token + 2, "DISTINCT") ? pushed_column(query_, call[0]) : std::nullopt;
-    if (!column) return false;
-    if (counts) return replace(call, "coalesce(sum(" + total(SelectTotal::count, *column) + "), 0)");
-    if (function == "min") return replace(call, "min(" + total(SelectTotal::min, *column) + ")");
-    if (function == "max") return replace(call, "max(" + total(SelectTotal::max, *column) + ")");
+    if (counts && node.children.empty()) return sum_of_counts(total(SelectTotal::rows, 0));
+    const auto id =
+        node.children.size() == 1 && !s_.is(node.token + 2, "DISTINCT") ? pushed_column(query_, node[0]) : std::nullopt;
+    if (!id) return std::nullopt;
+    if (counts) return sum_of_counts(total(SelectTotal::count, *id));
+    if (function == "min") return call("min", {total(SelectTotal::min, *id)});
+    if (function == "max") return call("max", {total(SelectTotal::max, *id)});
     const bool sums = function == "sum" || function == "pg_integer_sum";  // PostgreSQL's, which does not overflow
-    if (!sums && function != "total" && function != "avg") return false;
-    const std::string count = total(SelectTotal::sum, *column);
-    const std::string sum = answer(answers_ - 2);
+    if (!sums && function != "total" && function != "avg") return std::nullopt;
+    const Subtree count = total(SelectTotal::sum, *id);
+    const Subtree sum = column({}, answer(answers_ - 2));
     totals_.magnitudes_max.back() = sums ? uint64_t{INT64_MAX} : exact_real_max;
-    if (sums) return replace(call, function + "(CASE WHEN " + count + " THEN " + sum + " END)");
-    if (function == "total") return replace(call, "total(" + sum + ")");
-    return replace(call, "(total(" + sum + ") / nullif(sum(" + count + "), 0))");
-  }
-  bool replace(const SyntaxNode& node, std::string text) {
-    edits_.replace(s_.tokens[node.span.first].offset, s_.tokens[node.span.last - 1].end(), std::move(text));
-    return true;
+    if (sums) return call(function, {case_when(count, sum)});
+    if (function == "total") return call("total", {sum});
+    return infix(call("total", {sum}), "/", call("nullif", {call("sum", {count}), integer(0)}));
   }
 
-  static std::string answer(size_t number) { return "\"$" + std::to_string(number) + "\""; }
+  static std::string answer(size_t number) { return "$" + std::to_string(number); }
   /// The first cell of its answer.
-  std::string total(SelectTotal total, uint32_t column) {
+  Subtree total(SelectTotal total, uint32_t column) {
     const Column* declared = total == SelectTotal::rows ? nullptr : totals_.table->column(column);
     const Collation collation = declared != nullptr ? declared->collation : Collation::binary;
     const bool extreme = total == SelectTotal::min || total == SelectTotal::max;
@@ -274,28 +288,26 @@ class Taker {
     totals_.magnitudes_max.push_back(0);
     const std::string name = answer(answers_);
     for (size_t cells = total == SelectTotal::sum ? 3 : 1; cells > 0; --cells) {
-      declared_ += ", " + answer(answers_++);
+      declared_ += ", " + quote_name(answer(answers_++));
       if (extreme) declared_ += " COLLATE " + std::string{collation_name(collation)};
     }
-    return name;
+    return build::column({}, name);
   }
 
-  std::string text_of(TokenSpan span) {
-    return span.empty() ? std::string{} : edits_.apply(s_.tokens[span.first].offset, s_.tokens[span.last - 1].end());
+  build::Subtrees terms_of(const std::vector<const SyntaxNode*>& nodes) const {
+    build::Subtrees terms;
+    for (const SyntaxNode* const node : nodes) terms.push_back(merge_.of(*node));
+    return terms;
   }
 
-  void write(const std::vector<TokenSpan>& constants) {
-    const std::string where = has(NodeKind::where) ? " WHERE " + text_of(query_.clause(NodeKind::where)->span) : "";
-    const std::string alias = " AS " + quote_name(query_.label);
+  void write(const std::vector<const SyntaxNode*>& constants) {
     // Without a condition SQLite would choose an index, as the shorter way through all rows. Ranges add up only the rows themselves.
-    const bool by_rows = where.empty() && !totals_.table->indexes.empty();
-    totals_.probe = "SELECT 1 FROM " + quote_name(totals_.table->name + std::string{by_rows ? internal::unindexed_suffix : ""}) +
-                    alias + where;
-    for (const TokenSpan& constant : constants)
-      totals_.constants += (totals_.constants.empty() ? "SELECT " : ", ") + text_of(constant);
-    const size_t rest = query_.clause(has(NodeKind::where) ? NodeKind::where : NodeKind::from)->span.last;
-    totals_.merge = text_of({0, query_.results().span.last}) + " FROM " + quote_name(totals_.name) + alias + " " +
-                    text_of({rest, s_.tokens.size()});
+    const bool by_rows = !has(NodeKind::where) && !totals_.table->indexes.empty();
+    const Subtree table = build::table(totals_.table->name + std::string{by_rows ? internal::unindexed_suffix : ""});
+    build::Select probe{.results = {build::integer(1)}, .from = build::from(table, query_.label)};
+    if (has(NodeKind::where)) probe.where = merge_.of((*query_.clause(NodeKind::where))[0]);
+    totals_.probe = print(build::query(std::move(probe)));
+    if (!constants.empty()) totals_.constants = print(build::query({.results = terms_of(constants)}));
     for (const uint32_t id : totals_.group_by) {
       const Column& column = *totals_.table->column(id);
       totals_.declaration +=
@@ -316,7 +328,7 @@ class Taker {
 
   const TableQuery& query_;
   const ParsedStatement& s_;
-  Edits edits_;
+  Replacements merge_;
   Totals totals_;
   std::string declared_;
   size_t answers_ = 0;
@@ -392,7 +404,7 @@ std::optional<codec::Selection> Totals::selection(const Query& values) const {
 
 std::optional<Totals> take_apart(const ParsedStatement& s, const Schema& schema, const std::string& module) {
   const auto query = TableQuery::of(s, schema);
-  return query ? Taker{*query, module}.run() : std::nullopt;
+  return query ? Taker{*query, module}.run(schema) : std::nullopt;
 }
 
 std::optional<FirstRows> first_rows_of(const ParsedStatement& s, const Schema& schema) {

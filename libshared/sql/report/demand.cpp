@@ -13,11 +13,11 @@ namespace ddb::sql::report {
 namespace {
 
 /// The sources that read a subquery or a part of WITH.
-std::vector<const optimize::Source*> readers_of(Planning& planning, const SyntaxNode& query) {
-  std::vector<const optimize::Source*> readers;
-  for (const optimize::Block& block : planning.rewrite.blocks.all())
-    for (const optimize::Source& source : block.sources)
-      if (planning.names.query_of(source) == &query) readers.push_back(&source);
+std::vector<const Source*> readers_of(Planning& planning, const SyntaxNode& query) {
+  std::vector<const Source*> readers;
+  for (const Block& block : planning.rewrite.blocks.selects())
+    for (const Source& source : block.sources)
+      if (source.query_node() == &query) readers.push_back(&source);
   return readers;
 }
 
@@ -26,25 +26,23 @@ bool may_recur(const SyntaxNode& query, const SyntaxNode& reader) {
 }
 
 /// `select`: that of the column's source.
-Meaning output_behind(Planning& planning, const optimize::SourceColumn& column, const SyntaxNode& select) {
-  const auto& columns = *planning.names.columns_of(*column.source);
-  const auto position = std::ranges::find(columns, column.name, &optimize::SourceColumn::name) - columns.begin();
-  return planning.names.outputs_of(select).at(static_cast<size_t>(position));
+Meaning output_behind(Planning& planning, const SourceColumn& column, const SyntaxNode& select) {
+  return planning.names.output_at(select, column.position);
 }
 
 /// True if the column is in a key or an index, or if subqueries pass such a column on. In doubt it is.
-bool may_be_indexed(Planning& planning, const optimize::SourceColumn& column) {
+bool may_be_indexed(Planning& planning, const SourceColumn& column) {
   if (const Table* const table = column.source->table) {
     const Column* const stored = table->find_column(column.name);
     const auto has_it = [&](const KeyPath& path) { return std::ranges::count(path.parts, stored->id, &KeyColumn::column) > 0; };
     return stored == nullptr || std::ranges::any_of(key_paths(*table), has_it);
   }
-  const SyntaxNode* const query = planning.names.query_of(*column.source);
+  const SyntaxNode* const query = column.source->query_node();
   const SyntaxNode* const select = query != nullptr ? query->child(NodeKind::select) : nullptr;
   if (select == nullptr || planning.names.block_of(*select).compound) return true;
   Meaning output = output_behind(planning, column, *select);
   if (output.expression != nullptr) {
-    const SyntaxNode& core = NameResolver::without_collation(*output.expression);
+    const SyntaxNode& core = without_collation(*output.expression);
     if (!core.is(NodeKind::column)) return false;
     output = planning.names.resolve_name(core);
   }
@@ -58,8 +56,8 @@ std::vector<const SyntaxNode*> conditions_of(const SyntaxNode& reader) {
 }
 
 /// True if the reader has a condition on such columns of the source alone.
-bool restricts_source(Planning& planning, const optimize::Source& source) {
-  const SyntaxNode& reader = planning.names.select_of(*source.block);
+bool restricts_source(Planning& planning, const Source& source) {
+  const SyntaxNode& reader = *source.block->node;
   const auto may_move = [&](const SyntaxNode* name) {
     const auto column = planning.names.resolve_name(*name).column;
     return !column || (column->source == &source && may_be_indexed(planning, *column));
@@ -80,70 +78,68 @@ bool is_demand_partial(Planning& planning, const SyntaxNode& select, bool stream
   const auto readers = readers_of(planning, query);
   if (readers.empty()) return streams && !query.parent->parent->is(NodeKind::in);
   if (readers.size() > 1) return streams;
-  const optimize::Block& block = *readers.front()->block;
-  const SyntaxNode& reader = planning.names.select_of(block);
+  const Block& block = *readers.front()->block;
+  const SyntaxNode& reader = *block.node;
   if (may_recur(query, reader)) return true;
-  if (streams && (block.sources.size() > 1 || !block.limit.empty() || !block.where.empty())) return true;
+  if (streams && (block.sources.size() > 1 || block.limit != nullptr || block.where != nullptr)) return true;
   return restricts_source(planning, *readers.front()) ||
-         is_demand_partial(planning, reader, streams && !planning.names.has_groups(reader));
+         is_demand_partial(planning, reader, streams && !planning.facts.has_groups(reader));
 }
 
 }  // namespace
 
 bool may_be_read_in_part(Planning& planning, const SyntaxNode& select) {
-  const optimize::Block& block = planning.names.block_of(select);
-  const bool has_groups = planning.names.has_groups(select);
-  if (has_groups && block.group_by.empty()) return false;
-  if (!block.limit.empty() && planning.rewrite.estimator.limit_of(block)) return false;
-  return is_demand_partial(planning, select, !has_groups && !block.distinct && !planning.names.has_windows(select));
+  const Block& block = planning.names.block_of(select);
+  const bool has_groups = planning.facts.has_groups(select);
+  if (has_groups && block.group_by == nullptr) return false;
+  if (block.limit != nullptr && planning.rewrite.estimator.limit_of(block)) return false;
+  return is_demand_partial(planning, select, !has_groups && !block.distinct && !planning.facts.has_windows(select));
 }
 
 bool streams_to_client(Planning& planning, const SyntaxNode& select) {
   const SyntaxNode& query = *select.parent;
   if (!optimize::streams_rows(planning.rewrite, planning.names.block_of(select))) return false;
   if (query.parent == nullptr) return true;
-  if (planning.names.has_windows(select)) return false;
-  return std::ranges::any_of(readers_of(planning, query), [&](const optimize::Source* source) {
-    const SyntaxNode& reader = planning.names.select_of(*source->block);
-    return !may_recur(query, reader) && !planning.names.has_windows(reader) && streams_to_client(planning, reader);
+  if (planning.facts.has_windows(select)) return false;
+  return std::ranges::any_of(readers_of(planning, query), [&](const Source* source) {
+    const SyntaxNode& reader = *source->block->node;
+    return !may_recur(query, reader) && !planning.facts.has_windows(reader) && streams_to_client(planning, reader);
   });
 }
 
 bool is_read_in_order(Planning& planning, const SyntaxNode& select) {
-  NameResolver& names = planning.names;
+  Resolver& names = planning.names;
   const SyntaxNode& query = *select.parent;
   if (names.block_of(select).compound && query.child(NodeKind::limit) != nullptr) return true;
   if (query.parent == nullptr) return false;
   const auto readers = readers_of(planning, query);
   if (readers.empty()) return subquery_of(*query.parent->parent) != query.parent;
-  return std::ranges::any_of(readers, [&](const optimize::Source* source) {
+  return std::ranges::any_of(readers, [&](const Source* source) {
     if (std::ranges::count(planning.leaves, source) > 0) return false;
-    const optimize::Block& block = *source->block;
-    const SyntaxNode& reader = names.select_of(block);
+    const Block& block = *source->block;
+    const SyntaxNode& reader = *block.node;
     // SQLite would test the reader's conditions before the SELECT's joins.
-    const bool merges = (!block.where.empty() || block.sources.size() > 1) && !names.has_windows(select);
-    return may_recur(query, reader) || merges || block.distinct || !block.limit.empty() || names.has_groups(reader) ||
-           names.has_windows(reader) || is_read_in_order(planning, reader);
+    const bool merges = (block.where != nullptr || block.sources.size() > 1) && !planning.facts.has_windows(select);
+    return may_recur(query, reader) || merges || block.distinct || block.limit != nullptr || planning.facts.has_groups(reader) ||
+           planning.facts.has_windows(reader) || is_read_in_order(planning, reader);
   });
 }
 
 bool is_joined_in_order(Planning& planning, const SyntaxNode& select) {
-  return std::ranges::any_of(readers_of(planning, *select.parent), [&](const optimize::Source* source) {
-    const optimize::Block& block = *source->block;
+  return std::ranges::any_of(readers_of(planning, *select.parent), [&](const Source* source) {
+    const Block& block = *source->block;
     if (block.sources.size() == 1 || std::ranges::count(planning.leaves, source) > 0) return false;
     const auto shows_order = [&](const SyntaxNode* call) {
-      return planning.names.is_aggregate(*call) && !ignores_order(planning.rewrite.s, *call);
+      return planning.facts.is_aggregate(*call) && !ignores_order(planning.rewrite.s, *call);
     };
-    return (!block.limit.empty() && block.order.empty()) ||
-           std::ranges::any_of(find_nodes(*planning.names.select_of(block).parent, NodeKind::call, false),
-                               [&](const SyntaxNode* call) {
-                                 return select_around(*call) == &planning.names.select_of(block) && shows_order(call);
-                               });
+    return (block.limit != nullptr && block.order.empty()) ||
+           std::ranges::any_of(find_nodes(*block.node->parent, NodeKind::call, false),
+                               [&](const SyntaxNode* call) { return select_around(*call) == block.node && shows_order(call); });
   });
 }
 
 bool has_fragile_reader(Planning& planning, const SyntaxNode& select) {
-  NameResolver& names = planning.names;
+  Resolver& names = planning.names;
   const auto can_fail = [&](const SyntaxNode* call) {
     return !never_fails(to_lower(planning.rewrite.s.name(call->token))) && !find_nodes(*call, NodeKind::column).empty();
   };
@@ -152,17 +148,17 @@ bool has_fragile_reader(Planning& planning, const SyntaxNode& select) {
     if (around->is(NodeKind::nested_join) &&
         std::ranges::any_of(find_nodes(*planning.rewrite.s.tree().root(), NodeKind::call), can_fail))
       return true;
-  const auto is_aggregate = [&](const SyntaxNode* call) { return names.is_aggregate(*call); };
-  for (const optimize::Source* const source : readers_of(planning, *select.parent)) {
+  const auto is_aggregate = [&](const SyntaxNode* call) { return planning.facts.is_aggregate(*call); };
+  for (const Source* const source : readers_of(planning, *select.parent)) {
     const auto may_move_down = [&](const SyntaxNode* name) {
       const auto column = names.resolve_name(*name).column;
-      if (!column || column->source != source || names.has_windows(select)) return false;
+      if (!column || column->source != source || planning.facts.has_windows(select)) return false;
       const SyntaxNode* const output =
           names.block_of(select).compound ? nullptr : output_behind(planning, *column, select).expression;
       return output == nullptr || std::ranges::none_of(find_nodes(*output, NodeKind::call), is_aggregate);
     };
     const bool is_joined = source->block->sources.size() > 1 && std::ranges::count(planning.leaves, source) == 0;
-    for (const SyntaxNode* const clause : conditions_of(names.select_of(*source->block)))
+    for (const SyntaxNode* const clause : conditions_of(*source->block->node))
       for (const SyntaxNode* const call : find_nodes(*clause, NodeKind::call))
         if (can_fail(call) && (is_joined || std::ranges::all_of(find_nodes(*call, NodeKind::column), may_move_down))) return true;
   }
@@ -170,13 +166,13 @@ bool has_fragile_reader(Planning& planning, const SyntaxNode& select) {
 }
 
 const SyntaxNode* window_of_first_ranks(Planning& planning, const SyntaxNode& select) {
-  const Syntax& s = planning.rewrite.s;
-  const optimize::Block& block = planning.names.block_of(select);
+  const ParsedStatement& s = planning.rewrite.s;
+  const Block& block = planning.names.block_of(select);
   const auto windows = find_nodes(*select.parent, NodeKind::window, false);
   const auto readers = readers_of(planning, *select.parent);
-  if (windows.size() != 1 || readers.size() != 1 || block.compound || !block.limit.empty()) return nullptr;
+  if (windows.size() != 1 || readers.size() != 1 || block.compound || block.limit != nullptr) return nullptr;
   const SyntaxNode& call = *windows.front()->parent;
-  const SyntaxNode* const where = planning.names.select_of(*readers.front()->block).child(NodeKind::where);
+  const SyntaxNode* const where = readers.front()->block->node->child(NodeKind::where);
   if (where == nullptr || !call.is(NodeKind::call) || !s.is_any(call.token, {"row_number", "rank", "dense_rank"})) return nullptr;
   // IN and joins in parentheses can read a part of WITH too.
   if (std::ranges::count(s.tree().nodes(), select.parent->parent, &SyntaxNode::common_table) > 1) return nullptr;

@@ -13,11 +13,11 @@ namespace ddb::sql::report {
 using batch::AggregateFunction;
 
 Planned<void> Grouping::bind() {
-  NameResolver& names = planning_.names;
+  Resolver& names = planning_.names;
   std::vector<Meaning> terms;
   if (const SyntaxNode* const group_by = scope_.select().child(NodeKind::group_by)) {
     for (const SyntaxNode* const term : group_by->children) terms.push_back({.expression = term});
-  } else if (scope_.block().distinct && !names.has_groups(scope_.select())) {
+  } else if (scope_.block().distinct && !planning_.facts.has_groups(scope_.select())) {
     terms = names.outputs_of(scope_.select());
     if (terms.empty()) return std::unexpected("the columns of * are not known");
   }
@@ -27,7 +27,7 @@ Planned<void> Grouping::bind() {
     if (!key) return std::unexpected(key.error());
     add_key(*std::move(key));
     if (term.column) continue;
-    const SyntaxNode& core = NameResolver::without_collation(*term.expression);
+    const SyntaxNode& core = without_collation(*term.expression);
     const SyntaxNode* const named = names.resolve(core).value_or(Meaning{}).expression;
     key_texts_.push_back(planning_.rewrite.s.cut((named != nullptr ? *named : core).span));
   }
@@ -54,8 +54,8 @@ const Computed* Grouping::find_key(const Scalar& value) const {
 }
 
 std::optional<Compiled> Grouping::match(const SyntaxNode& node) {
-  const Syntax& s = planning_.rewrite.s;
-  if (planning_.names.is_aggregate(node)) {
+  const ParsedStatement& s = planning_.rewrite.s;
+  if (planning_.facts.is_aggregate(node)) {
     if (s.is(node.token, "pg_sole") && node.children.size() == 1) return sole_value(node[0]);
     return scope_.compile_aggregate(node, [this](AggregateCall call) { return add_call(std::move(call)); });
   }
@@ -75,9 +75,9 @@ std::optional<Compiled> Grouping::match(const SyntaxNode& node) {
 
 /// A subquery that aggregates is joined with the rows, and each group takes its value from the first one.
 std::optional<Compiled> Grouping::join_correlated(const SyntaxNode& subquery) {
-  NameResolver& names = planning_.names;
+  Resolver& names = planning_.names;
   const SyntaxNode* const select = subquery[0].child(NodeKind::select);
-  if (select == nullptr || !names.has_aggregate(*select) || names.is_closed(subquery)) return std::nullopt;
+  if (select == nullptr || !planning_.facts.has_aggregate(*select) || names.is_closed(subquery)) return std::nullopt;
   if (subquery.clause().is(NodeKind::result) && scope_.keeps_few_rows()) return std::nullopt;
   for (const SyntaxNode* const column : find_nodes(subquery, NodeKind::column))
     if (const auto outer = match(*column); outer && !*outer) return std::nullopt;
@@ -92,10 +92,10 @@ Compiled Grouping::compile(const SyntaxNode& expression) {
 }
 
 /// SQLite takes a column outside aggregates from the row of the group's min() or max(), or else from its first row.
-Compiled Grouping::value_of(const optimize::SourceColumn& column) {
+Compiled Grouping::value_of(const SourceColumn& column) {
   Compiled value = scope_.value_of(column);
   if (!value) return value;
-  const bool is_of_first_row = !planning_.names.has_aggregate(scope_.select(), {"min", "max"}) || is_determined(*column.source);
+  const bool is_of_first_row = !planning_.facts.has_aggregate(scope_.select(), {"min", "max"}) || is_determined(*column.source);
   if (const Computed* const key = find_key(*value)) {
     const Collation order = key->value.collation();
     if (is_of_first_row || order == Collation::binary || order == Collation::decimal)
@@ -109,7 +109,7 @@ Compiled Grouping::value_of(const optimize::SourceColumn& column) {
 }
 
 /// True if each group has one row of the source at most.
-bool Grouping::is_determined(const optimize::Source& source) const {
+bool Grouping::is_determined(const Source& source) const {
   const auto is_key = [&](const KeyColumn& part) {
     const Column* const column = source.table->column(part.column);
     if (column == nullptr || may_be_null(*source.table, part.column)) return false;

@@ -25,7 +25,7 @@ class Grouping {
   /// Returns the value of a node that is an aggregate, a key, a column or a joined subquery; nullopt: it is none of these.
   std::optional<Compiled> match(const SyntaxNode& node);
   Compiled compile(const SyntaxNode& expression);
-  Compiled value_of(const optimize::SourceColumn& column);
+  Compiled value_of(const SourceColumn& column);
   /// Returns the value of an expression in a group's only row, or NULL. A group of several rows makes the report decline.
   Compiled sole_value(const SyntaxNode& expression);
 
@@ -36,7 +36,7 @@ class Grouping {
  private:
   const Computed* find_key(const Scalar& value) const;
   std::optional<Compiled> join_correlated(const SyntaxNode& subquery);
-  bool is_determined(const optimize::Source& source) const;
+  bool is_determined(const Source& source) const;
 
   Scope& scope_;
   Planning& planning_;

@@ -28,8 +28,8 @@ bool is_stored_column(const Scalar& scalar, const Scan& scan, uint32_t column) {
 
 /// The loops of a subquery come first in SQLite's program, even if it is the inner side of its join.
 bool joins_only_tables(const Planning& planning) {
-  return std::ranges::all_of(planning.rewrite.blocks.all(), [](const optimize::Block& block) {
-    return block.sources.size() == 1 || std::ranges::count(block.sources, nullptr, &optimize::Source::table) == 0;
+  return std::ranges::all_of(planning.rewrite.blocks.selects(), [](const Block& block) {
+    return block.sources.size() == 1 || std::ranges::count(block.sources, nullptr, &Source::table) == 0;
   });
 }
 

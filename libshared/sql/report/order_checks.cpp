@@ -12,7 +12,7 @@ namespace ddb::sql::report {
 namespace {
 
 /// How many of its last arguments an aggregate sorts by. pg/function/functions_sorted.cpp has a flag for each.
-size_t count_sort_keys(const Syntax& s, const SyntaxNode& call, std::span<const Scalar> arguments) {
+size_t count_sort_keys(const ParsedStatement& s, const SyntaxNode& call, std::span<const Scalar> arguments) {
   if (!s.is_any(call.token, {"pg_string_agg", "pg_array_agg", "pg_json_made_agg", "pg_mode_agg", "pg_pick_agg"}) ||
       arguments.empty())
     return 0;
@@ -47,7 +47,7 @@ bool add_group_checks(Scope& scope, Grouping& grouping, const SyntaxNode& node, 
   if (node.is(NodeKind::subquery))
     return std::ranges::all_of(find_nodes(node, NodeKind::column),
                                [&](const SyntaxNode* column) { return add_group_checks(scope, grouping, *column, checks); });
-  const bool is_aggregate = planning.names.is_aggregate(node);
+  const bool is_aggregate = planning.facts.is_aggregate(node);
   if (is_aggregate && ignores_order(planning.rewrite.s, node)) return true;
   const auto value = grouping.match(node);
   if (!value)
@@ -60,7 +60,7 @@ bool add_group_checks(Scope& scope, Grouping& grouping, const SyntaxNode& node, 
 }
 
 /// Without a frame, an aggregate gives the same value for all rows that tie.
-bool ignores_ties(const Syntax& s, const SyntaxNode& window) {
+bool ignores_ties(const ParsedStatement& s, const SyntaxNode& window) {
   const SyntaxNode& call = *window.parent;
   if (!call.is(NodeKind::call)) return false;
   const bool has_frame =
@@ -70,7 +70,7 @@ bool ignores_ties(const Syntax& s, const SyntaxNode& window) {
 
 }  // namespace
 
-bool ignores_order(const Syntax& s, const SyntaxNode& call) {
+bool ignores_order(const ParsedStatement& s, const SyntaxNode& call) {
   if (s.is_any(call.token, {"pg_numeric_sum", "pg_numeric_avg"})) return !s.is(call.token + 2, "DISTINCT");
   return s.is_any(call.token, {"count", "pg_integer_sum", "pg_percentile_cont", "bit_and", "bit_or", "bit_xor"});
 }
@@ -89,7 +89,7 @@ Planned<std::vector<Aggregate>> checks_of_groups(Scope& scope) {
   Grouping grouping{scope};
   if (const auto bound = grouping.bind(); !bound) return std::unexpected(bound.error());
   std::vector<Aggregate> checks;
-  for (const SyntaxNode* const clause : scope.planning().names.later_clauses(scope.select()))
+  for (const SyntaxNode* const clause : scope.planning().names.block_of(scope.select()).later_clauses())
     if (!add_group_checks(scope, grouping, *clause, checks)) return std::unexpected("an aggregate shows the order of the rows");
   allow_any_order(checks.emplace_back(grouping.aggregate()));
   return checks;

@@ -12,7 +12,7 @@
 namespace ddb::sql::report {
 
 /// True for a count, an exact sum, and the like.
-bool ignores_order(const Syntax& s, const SyntaxNode& call);
+bool ignores_order(const ParsedStatement& s, const SyntaxNode& call);
 
 /// Declines rows that are equal in their keys, but not identical in these or in their values.
 Aggregate tie_check(std::span<const Scalar> keys, std::span<const Computed> values);

@@ -23,7 +23,7 @@ constexpr size_t planned_selects_max = 64;
 bool is_too_large(const SyntaxNode& node, size_t depth, size_t& nodes) {
   if (depth > planned_depth_max || ++nodes > planned_nodes_max) return true;
   const SyntaxNode* const part = node.common_table;
-  if (part != nullptr && !optimize::contains(part->span, node.span)) return is_too_large(*part, depth + 1, nodes);
+  if (part != nullptr && !contains(part->span, node.span)) return is_too_large(*part, depth + 1, nodes);
   return std::ranges::any_of(node.children, [&](const SyntaxNode* child) { return is_too_large(*child, depth + 1, nodes); });
 }
 
@@ -34,7 +34,6 @@ class StatementPlanner {
       : s_{rewrite.s},
         options_{options},
         planning_{.rewrite = rewrite,
-                  .names = NameResolver{rewrite},
                   .compiler = ScalarCompiler{rewrite, options.context},
                   .cardinality = Cardinality{rewrite.constants, statistics},
                   .loops = options.loops,
@@ -46,7 +45,7 @@ class StatementPlanner {
     if (const char* const why = obstacle()) return std::unexpected(why);
     visit(*s_.tree().root());
     if (report_.steps.empty()) return std::unexpected(first_refusal_.empty() ? "it reads no table" : first_refusal_);
-    report_.remainder = text_with(s_, *s_.tree().root(), replacements_);
+    report_.remainder = print(replacements_.of(*s_.tree().root()));
     return std::move(report_);
   }
 
@@ -54,11 +53,11 @@ class StatementPlanner {
   const char* obstacle() {
     const SyntaxNode* const root = s_.tree().root();
     if (root == nullptr || !root->is(NodeKind::query)) return "it is no query";
-    if (size_t nodes = 0; planning_.rewrite.blocks.all().size() > planned_selects_max || is_too_large(*root, 0, nodes))
+    if (size_t nodes = 0; planning_.rewrite.blocks.selects().size() > planned_selects_max || is_too_large(*root, 0, nodes))
       return "it is too complex";
     for (const SyntaxNode* const call : find_nodes(*root, NodeKind::call)) {
       if (s_.name(call->token) == internal::narrow_function) return "it searches a token index";
-      if (planning_.names.is_aggregate(*call) && aggregates_outer_rows(*call))
+      if (planning_.facts.is_aggregate(*call) && aggregates_outer_rows(*call))
         return "a subquery aggregates an outer query's rows";
     }
     // IN ((SELECT ...)) looks like a list of one value, but SQLite 3.45 takes all rows.
@@ -77,7 +76,7 @@ class StatementPlanner {
     for (const SyntaxNode* const column : find_nodes(call, NodeKind::column)) {
       const SyntaxNode* const select = planning_.names.resolve_name(*column).select;
       if (select != nullptr && select == own) return false;
-      reads_outer |= select != nullptr && !optimize::contains(call.span, select->span);
+      reads_outer |= select != nullptr && !contains(call.span, select->span);
     }
     return reads_outer;
   }
@@ -88,7 +87,7 @@ class StatementPlanner {
     if (node.common_table != nullptr) visit(*node.common_table);
     if (node.is(NodeKind::select) && node.child(NodeKind::from) != nullptr) add_step(node);
     for (const SyntaxNode* const child : node.children)
-      if (!replacements_.contains(child)) visit(*child);
+      if (!replacements_.replaces(*child)) visit(*child);
   }
 
   void add_step(const SyntaxNode& select) {
@@ -97,7 +96,7 @@ class StatementPlanner {
     auto planned = plan_select(planning_, select, fmt::format("{}{}", options_.output, attempts_++));
     if (planned) {
       report_.steps.push_back(std::move(planned->step));
-      replacements_.merge(planned->replacements);
+      replacements_.merge(std::move(planned->remainder));
       return;
     }
     if (planning_.leaves.size() > leaves) {  // they were planned for a reader that takes their rows in any order
@@ -105,7 +104,7 @@ class StatementPlanner {
       report_.steps.resize(steps);
       std::tie(visited_, replacements_, report_.refusals) = std::move(earlier);
     }
-    const auto is_large = [&](const optimize::Source& source) {
+    const auto is_large = [&](const Source& source) {
       return source.table != nullptr && planning_.cardinality.rows(*source.table) >= optimize::long_read_rows;
     };
     if (first_refusal_.empty()) first_refusal_ = planned.error();
@@ -114,20 +113,20 @@ class StatementPlanner {
 
   std::string detach(const std::string& head, const SyntaxNode& node) {
     visit(node);
-    std::string sql = head + text_with(s_, node, replacements_);
+    std::string sql = head + print(replacements_.of(node));
     const auto reads_part = [](const SyntaxNode* table) { return table->common_table != nullptr; };
     if (std::ranges::none_of(find_nodes(node, NodeKind::table), reads_part)) return sql;
     for (const SyntaxNode* around = node.parent; around != nullptr; around = around->parent)
       if (const SyntaxNode* const with = around->child(NodeKind::with))
-        sql = fmt::format("{} SELECT * FROM ({})", text_with(s_, *with, replacements_), sql);
+        sql = fmt::format("{} SELECT * FROM ({})", print(replacements_.of(*with)), sql);
     return sql;
   }
 
-  const Syntax& s_;
+  const ParsedStatement& s_;
   const PlannerOptions& options_;
   Planning planning_;
   std::set<const SyntaxNode*> visited_;  // never iterated
-  Replacements replacements_;
+  Replacements replacements_{s_};
   size_t attempts_ = 0;
   std::string first_refusal_;
   Report report_;
@@ -135,13 +134,11 @@ class StatementPlanner {
 
 }  // namespace
 
-std::expected<Report, std::string> plan_report(std::string sql, const optimize::Knowledge& knowledge,
+std::expected<Report, std::string> plan_report(StatementPtr query, const optimize::Knowledge& knowledge,
                                                const PlannerOptions& options) {
-  std::optional<optimize::Rewrite> rewrite{std::in_place, std::move(sql), knowledge};
-  // ?1 IS NULL OR id = ?1 reads one row.
-  for (const optimize::Block& block : rewrite->blocks.all()) optimize::fold_conditions(*rewrite, block);
-  if (rewrite->changed()) rewrite.emplace(rewrite->result(), knowledge);
-  return StatementPlanner{*rewrite, knowledge.statistics, options}.run();
+  optimize::RulePipeline tree{std::move(query), knowledge};
+  tree.apply(optimize::fold_conditions);  // ?1 IS NULL OR id = ?1 reads one row
+  return StatementPlanner{*tree, knowledge.statistics, options}.run();
 }
 
 }  // namespace ddb::sql::report

@@ -19,9 +19,9 @@ struct PlannerOptions {
   Loops loops{};  // of the same query by rows
 };
 
-/// `sql`: a query with numbered parameters and the queries of its views. It must call no stored or volatile function.
+/// `query`: one with numbered parameters and the queries of its views. It must call no stored or volatile function.
 /// The result holds for all values that the guards of `knowledge.constants` admit. The error completes "no batches, because".
-std::expected<Report, std::string> plan_report(std::string sql, const optimize::Knowledge& knowledge,
+std::expected<Report, std::string> plan_report(StatementPtr query, const optimize::Knowledge& knowledge,
                                                const PlannerOptions& options);
 
 }  // namespace ddb::sql::report

@@ -5,17 +5,18 @@
 #include <string>
 #include <vector>
 
+#include "sql/parse/node_search.hpp"
 #include "sql/report/cardinality.hpp"
 #include "sql/report/error_checks.hpp"
 #include "sql/report/loops.hpp"
-#include "sql/report/name_resolver.hpp"
 #include "sql/report/scalar_compiler.hpp"
 
 namespace ddb::sql::report {
 
 struct Planning {
   optimize::Rewrite& rewrite;
-  NameResolver names;
+  Resolver& names = rewrite.names;
+  const optimize::QueryFacts& facts = rewrite.facts;
   ScalarCompiler compiler;
   Cardinality cardinality;
   const Loops& loops;
@@ -26,7 +27,7 @@ struct Planning {
   std::function<std::string(const std::string& head, const SyntaxNode& node)> detach{};
   size_t sources = 0;  // bound so far; a part of WITH counts each time that it is read
   ErrorChecks checks{cardinality};
-  std::vector<const optimize::Source*> leaves{};  // that SQLite runs for a step
+  std::vector<const Source*> leaves{};  // that SQLite runs for a step
 };
 
 }  // namespace ddb::sql::report

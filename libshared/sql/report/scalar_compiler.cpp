@@ -9,9 +9,8 @@
 #include <utility>
 
 #include "sql/fragment/fragment.hpp"
-#include "sql/optimize/column_binder.hpp"
-#include "sql/parse/declared_columns.hpp"
 #include "sql/parse/function_traits.hpp"
+#include "sql/parse/node_search.hpp"
 #include "sql/report/replaced_names.hpp"
 
 namespace ddb::sql::report {
@@ -156,7 +155,7 @@ Scalar aggregate_result(const AggregateCall& call, const ScalarCompiler::AddAggr
   }
 }
 
-bool has_subtype_reader(const Syntax& s) {
+bool has_subtype_reader(const ParsedStatement& s) {
   return std::ranges::any_of(s.tree().nodes(), [&](const SyntaxNode& node) {
     return node.is(NodeKind::call) &&
            s.is_any(node.token, {"json_array", "json_object", "json_insert", "json_replace", "json_set", "json_quote",
@@ -307,7 +306,7 @@ Compiled ScalarCompiler::binary(const SyntaxNode& node, Operands operands) {
 
 Scalar ScalarCompiler::identity_test(const SyntaxNode& node, const Operands& operands) {
   const bool negates = s_.is(node.token + 1, "NOT") != s_.is(node[1].span.first - 1, "FROM");
-  const SyntaxNode& right = optimize::ColumnBinder::without_collation(node[1]);
+  const SyntaxNode& right = without_collation(node[1]);
   if (right.is(NodeKind::literal) && s_.is_any(right.token, {"TRUE", "FALSE"})) {
     const Scalar test = negated_if(s_.is(right.token, "FALSE"), operands[0]);
     return negated_if(negates, kernel_scalar(Op::choose, {test, integer_scalar(1), integer_scalar(0)}));

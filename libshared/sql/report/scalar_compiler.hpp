@@ -68,8 +68,8 @@ class ScalarCompiler {
   CollationKernel collation_kernel(const std::string& name) const;
   std::optional<Scalar> apply(KernelBody* kernel, const Scalar& operand);
 
-  const Syntax& s_;
-  optimize::FunctionTraits& functions_;
+  const ParsedStatement& s_;
+  optimize::FunctionKinds& functions_;
   optimize::Constants& constants_;
   const FragmentContext* context_;
   bool reads_subtypes_;  // a function of the statement tells JSON from other texts

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "sql/optimize/driving_table.hpp"
-#include "sql/parse/declared_columns.hpp"
 #include "sql/report/demand.hpp"
 #include "sql/report/operator_tree.hpp"
 #include "sql/report/subqueries.hpp"
@@ -18,10 +17,8 @@ namespace {
 constexpr size_t bound_sources_max = 256;
 constexpr size_t merged_columns_max = 200;  // in one expression, which each level of views may double
 
-Traits traits_from(const optimize::ComparisonTraits& known) {
-  Traits traits{.collation = to_lower(known.collation)};
-  if (!known.type.empty()) traits.affinity = affinity_of_type(known.type);
-  return traits;
+Traits traits_from(const ComparisonTraits& known) {
+  return {.affinity = known.has_affinity ? std::optional{known.affinity} : std::nullopt, .collation = known.collation};
 }
 
 double guessed_rows_of(Planning& planning, const SyntaxNode* query) {
@@ -31,7 +28,7 @@ double guessed_rows_of(Planning& planning, const SyntaxNode* query) {
   for (const SyntaxNode* const arm : query->children) {
     if (arm->is(NodeKind::values)) rows += static_cast<double>(arm->children.size());
     if (!arm->is(NodeKind::select)) continue;
-    const optimize::Block& block = planning.names.block_of(*arm);
+    const Block& block = planning.names.block_of(*arm);
     const optimize::Estimate& estimate = planning.rewrite.estimator.of(block);
     const double all = estimate.complete ? estimate.rows() : list_rows;
     rows += std::min(all, planning.rewrite.estimator.limit_of(block).value_or(all));
@@ -42,7 +39,7 @@ double guessed_rows_of(Planning& planning, const SyntaxNode* query) {
 /// True if a part of WITH is read several times, and is better computed once by a step of its own, because it has few groups.
 bool is_shared_work(Planning& planning, const SyntaxNode& query, const JoinGraph& graph) {
   constexpr double shared_rows_max = 3000;
-  const Syntax& s = planning.rewrite.s;
+  const ParsedStatement& s = planning.rewrite.s;
   if (std::ranges::count(s.tree().nodes(), query.parent, &SyntaxNode::common_table) < 2) return false;
   const Operator* first = &graph.inputs.front();
   while (std::holds_alternative<Filter>(first->action)) first = &first->inputs.front();
@@ -50,22 +47,22 @@ bool is_shared_work(Planning& planning, const SyntaxNode& query, const JoinGraph
 }
 
 /// Which conditions of the reader SQLite tests only after it has computed all results of a subquery. none: it merges the two.
-Filter::Fence fence_of(Planning& planning, const optimize::Source& source, const SyntaxNode& query) {
-  const Syntax& s = planning.rewrite.s;
-  const SyntaxNode &select = *query.child(NodeKind::select), &reader = planning.names.select_of(*source.block);
-  const optimize::Block& block = planning.names.block_of(select);
+Filter::Fence fence_of(Planning& planning, const Source& source, const SyntaxNode& query) {
+  const ParsedStatement& s = planning.rewrite.s;
+  const SyntaxNode &select = *query.child(NodeKind::select), &reader = *source.block->node;
+  const Block& block = planning.names.block_of(select);
   const bool is_materialized = query.parent->is(NodeKind::common_table) && s.is(query.span.first - 2, "MATERIALIZED");
-  if (is_materialized || !block.limit.empty() ||
+  if (is_materialized || block.limit != nullptr ||
       std::ranges::count(s.tree().nodes(), query.parent, &SyntaxNode::common_table) > 1 ||
       std::ranges::any_of(find_nodes(reader, NodeKind::join), &SyntaxNode::keeps_right))
     return Filter::Fence::all;
   const bool merges =
-      !source.optional && !block.distinct && !planning.names.has_groups(select) && !planning.names.has_windows(reader);
+      !source.optional && !block.distinct && !planning.facts.has_groups(select) && !planning.facts.has_windows(reader);
   return merges ? Filter::Fence::none : Filter::Fence::derived;
 }
 
 /// Keeps the reader's conditions from hiding the errors of a subquery (RP9), and from seeing the rows that a policy hides (SE14).
-Planned<void> fence_off(Planning& planning, const optimize::Source& source, const SyntaxNode& query, Derived& derived) {
+Planned<void> fence_off(Planning& planning, const Source& source, const SyntaxNode& query, Derived& derived) {
   const Filter::Fence fence = fence_of(planning, source, query);
   const bool is_policy = optimize::is_policy_barrier(planning.rewrite, planning.names.block_of(*query.child(NodeKind::select)));
   Conditions failing;
@@ -123,15 +120,15 @@ Planned<void> Scope::bind() {
   return where != nullptr ? add_where((*where)[0]) : Planned<void>{};
 }
 
-Planned<JoinGraph> Scope::bind_source(const optimize::Source& source, Values& values) {
+Planned<JoinGraph> Scope::bind_source(const Source& source, Values& values) {
   if (++planning_.sources > bound_sources_max) return std::unexpected("it reads too many tables");
   if (source.table != nullptr) return JoinGraph{.inputs = {bind_table(*source.table, values)}};
-  const SyntaxNode* const query = planning_.names.query_of(source);
-  const auto& columns = planning_.names.columns_of(source);
+  const SyntaxNode* const query = source.query_node();
+  const auto columns = planning_.names.columns_of(source);
   if (query != nullptr && columns) {
     auto derived = bind_derived(planning_, *query, outer_);
     // No condition moves into the arms, where SQLite might find an index for it.
-    const bool reads_all = block_.sources.size() == 1 && block_.where.empty() && planning_.names.has_groups(select_);
+    const bool reads_all = block_.sources.size() == 1 && block_.where == nullptr && planning_.facts.has_groups(select_);
     if (!derived && reads_all && !may_be_read_in_part(planning_, select_)) derived = bind_union_all(planning_, *query);
     if (derived && !is_shared_work(planning_, *query, derived->graph)) {
       if (const auto fenced = fence_off(planning_, source, *query, *derived); !fenced) return std::unexpected(fenced.error());
@@ -165,26 +162,27 @@ Operator Scope::bind_table(const Table& table, Values& values) {
 }
 
 /// Leaves the source to SQLite.
-Planned<Operator> Scope::bind_detached(const optimize::Source& source, Values& values) {
-  NameResolver& names = planning_.names;
-  const SyntaxNode& item = *planning_.rewrite.s.tree().at(source.item.first);
-  const SyntaxNode* const query = names.query_of(source);
+Planned<Operator> Scope::bind_detached(const Source& source, Values& values) {
+  Resolver& names = planning_.names;
+  const SyntaxNode& item = *source.item;
+  const SyntaxNode* const query = source.query_node();
   if (item.is(NodeKind::nested_join)) return std::unexpected("it has a join in parentheses");
   if (query == nullptr && !source.is_list) return std::unexpected(fmt::format("{} is no ordinary table", source.label));
   if (!names.is_closed(item)) return std::unexpected("a source depends on the rows of another");
-  if (query != nullptr && query->child(NodeKind::order_by) != nullptr && block_.order.empty() && !names.has_groups(select_))
+  if (query != nullptr && query->child(NodeKind::order_by) != nullptr && block_.order.empty() &&
+      !planning_.facts.has_groups(select_))
     return std::unexpected("it may rely on the order of a subquery");
-  auto columns = names.columns_of(source).value_or(std::vector<optimize::SourceColumn>{});
+  auto columns = names.columns_of(source).value_or(std::vector<SourceColumn>{});
   if (source.is_list)  // its columns are known only by their uses
     for (const SyntaxNode* const use : find_nodes(*select_.parent, NodeKind::column))
       if (const auto column = names.resolve_name(*use).column; column && column->source == &source) columns.push_back(*column);
-  std::erase_if(columns, [](const optimize::SourceColumn& column) { return column.name.empty() || !column.traits; });
+  std::erase_if(columns, [](const SourceColumn& column) { return column.name.empty() || !column.traits.is_exact; });
   const double rows = guessed_rows_of(planning_, query);
   const auto ids = planning_.cardinality.add_columns(std::max<size_t>(columns.size(), 1), rows);
   std::string list = columns.empty() ? "NULL" : "";
   for (size_t i = 0; i < columns.size(); ++i) {
     list += fmt::format("{}{}", i > 0 ? ", " : "", quote_name(columns[i].name));
-    values.emplace(to_lower(columns[i].name), column_scalar(ids[i], as_column(traits_from(*columns[i].traits))));
+    values.emplace(to_lower(columns[i].name), column_scalar(ids[i], as_column(traits_from(columns[i].traits))));
   }
   planning_.leaves.push_back(&source);
   return Operator{.action = Subquery{planning_.detach("SELECT " + list + " FROM ", item), ids}, .columns = ids, .rows = rows};
@@ -214,7 +212,7 @@ Planned<Conditions> Scope::join_conditions(const SyntaxNode& source, size_t posi
     conditions.push_back(*condition);
   } else if (const SyntaxNode* const shared = source.child(NodeKind::names)) {
     for (const SyntaxNode* const name : shared->children) {
-      const auto first = planning_.names.bind(block_, *name).column;
+      const auto first = planning_.names.column_in(block_, planning_.rewrite.s.name(name->token));
       if (!first) return std::unexpected("a column of USING is not known");
       const Compiled left = value_of(*first), right = value_of({&block_.sources[position], first->name});
       if (!left || !right) return std::unexpected((left ? right : left).error());
@@ -242,7 +240,7 @@ Planned<void> Scope::add_clause(const Conditions& written, Conditions& into) {
   return planning_.checks.add_clause(written, ErrorChecks::inputs_of(graph_));
 }
 
-Compiled Scope::value_of(const optimize::SourceColumn& column) const {
+Compiled Scope::value_of(const SourceColumn& column) const {
   const auto source = values_.find(column.source);
   if (source == values_.end())
     return outer_ != nullptr ? outer_->value_of(column) : std::unexpected("it depends on the rows of another query");
@@ -254,7 +252,7 @@ Compiled Scope::value_of(const optimize::SourceColumn& column) const {
 
 bool Scope::keeps_few_rows() const {
   constexpr double few_share = 0.1;
-  if (block_.limit.empty()) return false;
+  if (block_.limit == nullptr) return false;
   const double limit = planning_.rewrite.estimator.limit_of(block_).value_or(0);
   return std::ranges::any_of(graph_.inputs, [&](const Operator& input) { return limit < input.rows * few_share; });
 }
@@ -305,14 +303,15 @@ std::optional<Compiled> Scope::resolve(const SyntaxNode& node, const Override& f
 
 Compiled Scope::constant_subquery(const SyntaxNode& node) {
   if (node.is(NodeKind::exists)) return constant_scalar("(" + planning_.detach("SELECT ", node) + ")");
-  const auto results = planning_.names.results_of(node[0]);
-  if (!results || results->size() != 1 || !results->front().traits) return std::unexpected("the type of a subquery is not known");
-  Traits traits = traits_from(*results->front().traits);
+  const ColumnList& results = planning_.names.columns().of(node);
+  if (!results.is_known() || results.columns.size() != 1 || !results.columns.front().traits.is_exact)
+    return std::unexpected("the type of a subquery is not known");
+  Traits traits = traits_from(results.columns.front().traits);
   if (subquery_of(*node.parent) != &node) {
     traits.collation.clear();
   } else {  // IN compares by the last arm of a compound
     for (const SyntaxNode* const arm : node[0].children) {
-      if (arm->is(NodeKind::select)) traits.is_explicit = !planning_.names.explicit_collations((*arm)[0][0]).empty();
+      if (arm->is(NodeKind::select)) traits.is_explicit = !planning_.names.columns().explicit_collations((*arm)[0][0]).empty();
       if (arm->is(NodeKind::values) && !traits.collation.empty()) return std::unexpected("a list of VALUES has a collation");
     }
   }

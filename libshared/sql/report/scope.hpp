@@ -24,7 +24,7 @@ class Scope {
 
   Planning& planning() const { return planning_; }
   const SyntaxNode& select() const { return select_; }
-  const optimize::Block& block() const { return block_; }
+  const Block& block() const { return block_; }
   JoinGraph& graph() { return graph_; }
 
   /// Call it once, before the methods below.
@@ -33,16 +33,16 @@ class Scope {
   Compiled compile(const SyntaxNode& expression, const Override& first = {});
   Compiled compile_aggregate(const SyntaxNode& call, const ScalarCompiler::AddAggregate& add);
   /// The column may be one of an outer scope.
-  Compiled value_of(const optimize::SourceColumn& column) const;
+  Compiled value_of(const SourceColumn& column) const;
   /// True if a LIMIT may leave only a small part of the rows.
   bool keeps_few_rows() const;
 
  private:
   using Values = std::map<std::string, Compiled>;  // by the column's name in lower case
 
-  Planned<JoinGraph> bind_source(const optimize::Source& source, Values& values);
+  Planned<JoinGraph> bind_source(const Source& source, Values& values);
   Operator bind_table(const Table& table, Values& values);
-  Planned<Operator> bind_detached(const optimize::Source& source, Values& values);
+  Planned<Operator> bind_detached(const Source& source, Values& values);
   Planned<Operator> make_optional_side(JoinGraph side, Values& values);
   Planned<Conditions> join_conditions(const SyntaxNode& source, size_t position);
   Planned<void> add_where(const SyntaxNode& condition);
@@ -54,11 +54,11 @@ class Scope {
 
   Planning& planning_;
   const SyntaxNode& select_;
-  const optimize::Block& block_;
+  const Block& block_;
   const Scope* outer_;
   JoinGraph graph_;
-  std::map<const optimize::Source*, Values> values_;  // never iterated
-  std::map<std::string_view, Compiled> joined_;       // the values of subqueries that have become joins, by their text
+  std::map<const Source*, Values> values_;       // never iterated
+  std::map<std::string_view, Compiled> joined_;  // the values of subqueries that have become joins, by their text
 };
 
 }  // namespace ddb::sql::report

@@ -39,23 +39,23 @@ class SelectPlanner {
         output_{output},
         groups_{groups},
         scope_{planning, select, nullptr},
-        remainder_{scope_, groups ? &grouping_ : nullptr, quote_name(output)} {}
+        part_{scope_, groups ? &grouping_ : nullptr, output} {}
 
   Planned<void> bind() {
     if (auto bound = scope_.bind(); !bound) return bound;
     if (groups_)
       if (auto bound = grouping_.bind(); !bound) return bound;
-    const bool has_groups = planning_.names.has_groups(select_);
+    const bool has_groups = planning_.facts.has_groups(select_);
     const bool returns_final_rows = groups_ ? bind_having() && !(has_groups && block_.distinct) : !has_groups && !block_.distinct;
-    for (const SyntaxNode* const clause : planning_.names.later_clauses(select_)) find_failing(*clause);
-    if (returns_final_rows && !planning_.names.has_windows(select_)) {
+    for (const SyntaxNode* const clause : block_.later_clauses()) find_failing(*clause);
+    if (returns_final_rows && !planning_.facts.has_windows(select_)) {
       top_ = top_of_order();
-      if (sorts_by_all_keys()) remainder_.omit_grouping();
+      if (sorts_by_all_keys()) part_.omit_grouping();
     } else if (!has_groups && failing_.empty() && knows_failing_) {
       drop_later_ranks(scope_);
     }
     may_end_early_ = bind_early_end();
-    auto written = remainder_.write();
+    auto written = part_.split();
     if (written) order_checks_ = bind_order_checks();
     return written;
   }
@@ -83,14 +83,14 @@ class SelectPlanner {
     guard_aggregates(planning_, *tree);
     aggregate_in_nodes(*tree);
     add_last_operators(*tree, is_ordered);
-    add_projection(*tree, remainder_.columns());
+    add_projection(*tree, part_.columns());
     std::vector<ColumnId> returned;
-    for (const Computed& column : remainder_.columns()) returned.push_back(column.id);
+    for (const Computed& column : part_.columns()) returned.push_back(column.id);
     if (!prune_columns(*tree, returned)) return std::unexpected("a subquery depends on rows that it cannot be joined with");
     const bool streams = !top_ && !has_aggregate_operator(*tree) && streams_to_client(planning_, select_);
     return PlannedSelect{
-        {*std::move(tree), output_, remainder_.declaration(), streams, std::move(checks), planning_.checks.constants()},
-        remainder_.replacements()};
+        {*std::move(tree), output_, part_.declaration(), streams, std::move(checks), planning_.checks.constants()},
+        part_.remainder()};
   }
 
  private:
@@ -107,17 +107,17 @@ class SelectPlanner {
       is_complete &= condition.has_value();
       if (!condition) continue;
       having_.push_back(*condition);
-      remainder_.omit(*conjunct);
+      part_.omit(*conjunct);
     }
     return is_complete;
   }
 
   /// Among equal groups SQLite keeps their order by the keys. These take the directions of ORDER BY if it has as many terms.
   std::optional<TopN> top_of_order() {
-    if (block_.limit.empty() || !limit_ || *limit_ > top_rows_max || !knows_failing_) return std::nullopt;
-    const Syntax& s = planning_.rewrite.s;
-    const std::string_view offset = block_.offset.empty() ? "0" : s.cut(block_.offset);
-    TopN top{.count = constant_scalar(fmt::format("(({}) + ({}))", s.cut(block_.limit), offset))};
+    if (block_.limit == nullptr || !limit_ || *limit_ > top_rows_max || !knows_failing_) return std::nullopt;
+    const ParsedStatement& s = planning_.rewrite.s;
+    const std::string_view offset = block_.offset == nullptr ? "0" : s.cut(block_.offset->span);
+    TopN top{.count = constant_scalar(fmt::format("(({}) + ({}))", s.cut(block_.limit->span), offset))};
     const auto add = [&](const Compiled& value, bool descending, bool nulls_high) {
       const Compiled key = value ? planning_.compiler.sort_key(*value) : value;
       if (key) top.order.push_back({*key, descending, descending == nulls_high});
@@ -136,7 +136,7 @@ class SelectPlanner {
 
   /// Collects the largest expressions at or below the node that can fail.
   void find_failing(const SyntaxNode& node) {
-    NameResolver& names = planning_.names;
+    Resolver& names = planning_.names;
     const auto note = [&](const Compiled& value) {
       // Arithmetic on a stored numeric fails for a text that a client of SQLite has put there.
       const bool may_fail =
@@ -150,7 +150,7 @@ class SelectPlanner {
     };
     if (node.is(NodeKind::having) || node.is(NodeKind::group_by)) return;
     if (node.is(NodeKind::star)) {
-      for (const optimize::SourceColumn& column : names.expand(block_, node).value_or(std::vector<optimize::SourceColumn>{}))
+      for (const SourceColumn& column : names.expand(node).value_or(std::vector<SourceColumn>{}))
         note(groups_ ? grouping_.value_of(column) : scope_.value_of(column));
     } else if (node.is(NodeKind::subquery)) {
       knows_failing_ &= names.is_closed(node) || std::ranges::all_of(find_nodes(node, NodeKind::call), is_safe);
@@ -162,13 +162,13 @@ class SelectPlanner {
 
   /// For the case that the step's rows come in another order than without it. SQLite sorts groups by itself.
   Planned<std::vector<Aggregate>> bind_order_checks() {
-    if (planning_.names.has_groups(select_)) return groups_ ? std::vector<Aggregate>{} : checks_of_groups(scope_);
+    if (planning_.facts.has_groups(select_)) return groups_ ? std::vector<Aggregate>{} : checks_of_groups(scope_);
     const auto shows_order = std::unexpected("its result depends on the order of the rows");
-    const bool has_limit = !block_.limit.empty() && !optimize::is_policy_barrier(planning_.rewrite, block_);
-    if ((block_.distinct && !groups_) || (has_limit && !knows_failing_ && !planning_.names.has_windows(select_)))
+    const bool has_limit = block_.limit != nullptr && !optimize::is_policy_barrier(planning_.rewrite, block_);
+    if ((block_.distinct && !groups_) || (has_limit && !knows_failing_ && !planning_.facts.has_windows(select_)))
       return shows_order;
     const bool is_shown = has_limit || is_read_in_order(planning_, select_);
-    auto checks = checks_of_windows(scope_, remainder_.columns(), is_shown && !has_limit);
+    auto checks = checks_of_windows(scope_, part_.columns(), is_shown && !has_limit);
     if (!checks || !checks->empty()) return checks;
     std::vector<Scalar> keys;
     if (!is_shown) {
@@ -186,7 +186,7 @@ class SelectPlanner {
       if (const Compiled value = compile(sort_expression(i)))
         if (const Compiled key = planning_.compiler.sort_key(*value)) keys.push_back(*key);
     if (keys.empty()) return shows_order;
-    Aggregate check = tie_check(keys, remainder_.columns());
+    Aggregate check = tie_check(keys, part_.columns());
     // Identical rows may also tie with another one beyond the top.
     if (top_ && !(check.calls.empty() && std::ranges::all_of(keys, groups_identical_values)))
       check.calls = {{.call = {.function = batch::AggregateFunction::sole, .argument = integer_scalar(0)}}};
@@ -194,7 +194,7 @@ class SelectPlanner {
   }
 
   bool returns_in_order(const Operator& tree) const {
-    return groups_ ? planning_.names.has_groups(select_) || keeps_order(planning_, tree.inputs.front())
+    return groups_ ? planning_.facts.has_groups(select_) || keeps_order(planning_, tree.inputs.front())
                    : keeps_order(planning_, tree);
   }
 
@@ -227,16 +227,16 @@ class SelectPlanner {
         std::erase_if(unsorted, [&](const Computed& key) {
           return *term == column_scalar(key.id) && term->collation() == key.value.collation();
         });
-    return !block_.group_by.empty() && unsorted.empty();
+    return block_.group_by != nullptr && unsorted.empty();
   }
 
   /// True if SQLite stops at the LIMIT, provided that an index has the rows in the order of `first_term_`.
   bool bind_early_end() {
     const SyntaxNode* const group_by = select_.child(NodeKind::group_by);
-    if ((block_.limit.empty() && !limit_) || (group_by == nullptr && planning_.names.has_groups(select_))) return false;
+    if ((block_.limit == nullptr && !limit_) || (group_by == nullptr && planning_.facts.has_groups(select_))) return false;
     if (block_.order.empty() && group_by == nullptr) return true;
     const SyntaxNode& term = block_.order.empty() ? (*group_by)[0] : sort_expression(0);
-    const auto indexed = planning_.rewrite.resolver.sorted_column(block_, term.span);
+    const auto indexed = planning_.rewrite.stored.sorted_column(block_, &term);
     if (indexed && indexed->declared() == nullptr) return true;  // the expression of an index
     if (const Compiled value = compile(term)) first_term_ = *value;
     return first_term_.has_value();
@@ -255,8 +255,8 @@ class SelectPlanner {
     constexpr double top_row_cost = 4;
     constexpr double having_error = 20;  // no statistics tell how few groups pass HAVING
     if (!may_end_early_ || (first_term_ && !model.is_in_key_order(*first_term_))) return false;
-    if (!top_) return !groups_ || !planning_.names.has_windows(select_);
-    const double walk = model.loop_cost() * *limit_ / tree.rows * (block_.having.empty() ? 1 : having_error);
+    if (!top_) return !groups_ || !planning_.facts.has_windows(select_);
+    const double walk = model.loop_cost() * *limit_ / tree.rows * (block_.having == nullptr ? 1 : having_error);
     return walk < std::max<double>(model.batch_cost() + *limit_ * top_row_cost, optimize::long_read_rows);
   }
 
@@ -274,7 +274,7 @@ class SelectPlanner {
     if (loops < optimize::long_read_rows || reads_extremes_of_keys(model)) return "it reads few rows";
     if (loops < batches) return "an index finds its rows faster";
     if (ends_early(tree, model)) return "its LIMIT ends it early";
-    const bool streams = !block_.distinct && !planning_.rewrite.resolver.aggregates(block_) && !has_join(tree);
+    const bool streams = !block_.distinct && !planning_.facts.aggregates(block_) && !has_join(tree);
     const double handing_over = top_ ? *limit_ * held_row_cost : tree.rows * (streams ? streamed_row_cost : held_row_cost);
     return loops < batches + handing_over ? "it returns most of the rows that it reads" : nullptr;
   }
@@ -284,10 +284,10 @@ class SelectPlanner {
   const std::string& output_;
   const bool groups_;
   Scope scope_;
-  const optimize::Block& block_ = scope_.block();
+  const Block& block_ = scope_.block();
   const std::optional<double> limit_ = planning_.rewrite.estimator.limit_of(block_);
   Grouping grouping_{scope_};
-  Remainder remainder_;
+  StepPart part_;
   Conditions having_;
   Conditions failing_;         // what the remainder computes, and can fail
   bool knows_failing_ = true;  // nothing else can
@@ -300,15 +300,15 @@ class SelectPlanner {
 }  // namespace
 
 Planned<PlannedSelect> plan_select(Planning& planning, const SyntaxNode& select, const std::string& output) {
-  NameResolver& names = planning.names;
-  const optimize::Block& block = names.block_of(select);
+  Resolver& names = planning.names;
+  const Block& block = names.block_of(select);
   if (!names.is_closed(block.compound ? select : *select.parent))
     return std::unexpected("it may depend on the rows of another query");
   if (planning.weighs_costs && may_be_read_in_part(planning, select))
     return std::unexpected("another query may need only some of its rows");
   if (has_fragile_reader(planning, select)) return std::unexpected("a condition of another query may fail");
   if (is_joined_in_order(planning, select)) return std::unexpected("another query shows the order of its join");
-  if (names.has_groups(select) || (block.distinct && !names.has_windows(select)))
+  if (planning.facts.has_groups(select) || (block.distinct && !planning.facts.has_windows(select)))
     if (SelectPlanner of_groups{planning, select, output, true}; of_groups.bind()) return of_groups.build();
   SelectPlanner of_rows{planning, select, output, false};
   if (const auto bound = of_rows.bind(); !bound) return std::unexpected(bound.error());

@@ -3,13 +3,13 @@
 
 #include <string>
 
-#include "sql/report/remainder.hpp"
+#include "sql/report/step_part.hpp"
 
 namespace ddb::sql::report {
 
 struct PlannedSelect {
   Step step{};
-  Replacements replacements{};  // that make the SELECT read the step's output
+  Replacements remainder;  // makes the SELECT read the step's output
 };
 
 /// The step returns the SELECT's groups if it can, and otherwise the rows that pass WHERE. `output`: as in Step.

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "sql/optimize/driving_table.hpp"
-#include "sql/parse/declared_columns.hpp"
 #include "sql/report/grouping.hpp"
 #include "sql/report/operator_tree.hpp"
 #include "sql/row/sqlite_values.hpp"
@@ -19,10 +18,10 @@ namespace {
 Planned<const SyntaxNode*> only_select_of(Planning& planning, const SyntaxNode& query) {
   const SyntaxNode* const select = query.child(NodeKind::select);
   if (select == nullptr || planning.names.block_of(*select).compound) return std::unexpected("a subquery is a compound");
-  const optimize::Block& block = planning.names.block_of(*select);
-  if (!block.order.empty() || planning.names.has_windows(*select)) return std::unexpected("a subquery sorts its rows");
-  if (block.limit.empty() || optimize::is_policy_barrier(planning.rewrite, block)) return select;
-  if (query.parent->parent->is(NodeKind::exists) && block.offset.empty() && planning.rewrite.s.cut(block.limit) == "1")
+  const Block& block = planning.names.block_of(*select);
+  if (!block.order.empty() || planning.facts.has_windows(*select)) return std::unexpected("a subquery sorts its rows");
+  if (block.limit == nullptr || optimize::is_policy_barrier(planning.rewrite, block)) return select;
+  if (query.parent->parent->is(NodeKind::exists) && block.offset == nullptr && planning.rewrite.s.cut(block.limit->span) == "1")
     return select;
   return std::unexpected("a subquery has a LIMIT");
 }
@@ -51,7 +50,7 @@ Planned<Derived> bind_groups(Scope& scope, const std::vector<Meaning>& outputs) 
 Planned<Derived> bind_select(Planning& planning, const SyntaxNode& select, const Scope* outer) {
   Scope scope{planning, select, outer};
   const std::vector<Meaning> outputs = planning.names.outputs_of(select);
-  const bool has_groups = planning.names.has_groups(select), distinct = scope.block().distinct;
+  const bool has_groups = planning.facts.has_groups(select), distinct = scope.block().distinct;
   if (outputs.empty()) return std::unexpected("the columns of * are not known");
   if (has_groups && distinct) return std::unexpected("a subquery has both groups and DISTINCT");
   if (const auto bound = scope.bind(); !bound) return std::unexpected(bound.error());
@@ -65,7 +64,7 @@ Planned<Derived> bind_select(Planning& planning, const SyntaxNode& select, const
 
 bool is_union_all(Planning& planning, const SyntaxNode& query) {
   return query.children.size() > 1 && std::ranges::all_of(query.children, [&](const SyntaxNode* arm) {
-           return arm->is(NodeKind::select) && !planning.names.has_windows(*arm) &&
+           return arm->is(NodeKind::select) && !planning.facts.has_windows(*arm) &&
                   (arm == query.children.front() || planning.rewrite.s.is(arm->span.first - 1, "ALL"));
          });
 }
@@ -143,19 +142,19 @@ Compiled join_scalar_subquery(Scope& scope, const SyntaxNode& query) {
   const auto select = only_select_of(planning, query);
   if (!select) return std::unexpected(select.error());
   Scope inner{planning, **select, &scope};
-  const optimize::Block& block = inner.block();
-  if (block.distinct || !block.group_by.empty() || !block.having.empty() || block.results.size() != 1 ||
-      block.results.front().is_star)
+  const Block& block = inner.block();
+  if (block.distinct || block.group_by != nullptr || block.having != nullptr || block.results().children.size() != 1 ||
+      block.first_expression() == nullptr)
     return std::unexpected("a subquery of each row has groups or several columns");
   if (const auto bound = inner.bind(); !bound) return std::unexpected(bound.error());
   Grouping grouping{inner};
   const SyntaxNode& result = (**select)[0][0][0];
-  const auto known = planning.names.traits(block, result);
-  if (!known) return std::unexpected("the type of a subquery is not known");
-  Compiled value = planning.names.has_groups(**select) ? grouping.compile(result) : grouping.sole_value(result);
+  const ComparisonTraits known = planning.names.columns().traits(result);
+  if (!known.is_exact) return std::unexpected("the type of a subquery is not known");
+  Compiled value = planning.facts.has_groups(**select) ? grouping.compile(result) : grouping.sole_value(result);
   if (!value) return value;
   value->traits = {.form = value->traits.form};
-  if (!known->type.empty()) value->traits.affinity = affinity_of_type(known->type);
+  if (known.has_affinity) value->traits.affinity = known.affinity;
   restore_empty_values(grouping.aggregate(), *value);
   auto on = group_by_correlation(inner, grouping);
   if (!on) return std::unexpected(on.error());
@@ -173,8 +172,8 @@ Planned<Derived> bind_derived(Planning& planning, const SyntaxNode& query, const
 }
 
 Planned<Derived> bind_union_all(Planning& planning, const SyntaxNode& query) {
-  const auto columns = planning.names.results_of(query);
-  if (!columns || !is_union_all(planning, query)) return std::unexpected("a subquery is no plain UNION ALL");
+  const ColumnList& results = planning.names.columns().of(query);
+  if (!results.is_known() || !is_union_all(planning, query)) return std::unexpected("a subquery is no plain UNION ALL");
   Derived derived;
   Operator all{.action = Append{}};
   for (const SyntaxNode* const select : query.children) {
@@ -183,9 +182,9 @@ Planned<Derived> bind_union_all(Planning& planning, const SyntaxNode& query) {
     auto rows = order_joins(std::move(arm->graph), planning.cardinality);
     if (!rows) return std::unexpected(rows.error());
     std::vector<Computed> values;
-    for (size_t i = 0; i < columns->size(); ++i) {
+    for (size_t i = 0; i < results.columns.size(); ++i) {
       const Compiled& value = arm->results[i];
-      if (!value || !(*columns)[i].traits) return std::unexpected("the arms of UNION ALL differ in their types");
+      if (!value || !results.columns[i].traits.is_exact) return std::unexpected("the arms of UNION ALL differ in their types");
       if (all.inputs.empty()) {
         all.columns.push_back(planning.cardinality.add_columns(1, planning.cardinality.distinct(*value)).front());
         derived.results.emplace_back(column_scalar(all.columns[i], value->traits));

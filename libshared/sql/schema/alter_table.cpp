@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "sql/parse/declared_columns.hpp"
+#include "sql/bind/comparison_traits.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/parse/sql_error.hpp"

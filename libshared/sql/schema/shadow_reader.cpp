@@ -9,8 +9,8 @@
 #include <set>
 #include <utility>
 
+#include "sql/bind/comparison_traits.hpp"
 #include "sql/condition/partial_index.hpp"
-#include "sql/parse/declared_columns.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"

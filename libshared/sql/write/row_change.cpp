@@ -6,8 +6,8 @@
 
 #include <algorithm>
 
+#include "sql/bind/comparison_traits.hpp"
 #include "sql/parse/assignments.hpp"
-#include "sql/parse/declared_columns.hpp"
 #include "sql/parse/effects.hpp"
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/rewriter.hpp"

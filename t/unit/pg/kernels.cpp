@@ -13,7 +13,7 @@
 #include "pg/function/library.hpp"
 #include "pg/function/memo.hpp"
 #include "pg/function/memoized_order.hpp"
-#include "sql/parse/declared_columns.hpp"
+#include "sql/bind/comparison_traits.hpp"
 #include "sql/report/replaced_names.hpp"
 #include "sql/report/scalar_compiler.hpp"
 #include "sql/report/scalar_runtime.hpp"
@@ -59,8 +59,8 @@ class PairTable {
   Scalar compile(const std::string& expression) {
     optimize::Constants constants{db.get()};
     constants.bind({});
-    optimize::Rewrite rewrite{"SELECT " + expression, {names_, functions_, constants, statistics_}};
-    const Syntax& s = rewrite.s;
+    optimize::Rewrite rewrite{parse_owned("SELECT " + expression), {names_, functions_, constants, statistics_}};
+    const ParsedStatement& s = rewrite.s;
     const auto resolve = [&](const SyntaxNode& node) -> std::optional<Scalar> {
       if (node.is(NodeKind::subquery)) return constant_scalar(std::string{s.cut(node.span)});
       if (!node.is(NodeKind::column)) return std::nullopt;
@@ -122,8 +122,8 @@ class PairTable {
   std::unique_ptr<pg::Environment> environment_ = pg::environment_without_client();
   pg::FragmentContext context_{*environment_};
   Schema schema_;
-  optimize::Names names_{schema_, [](std::string_view) { return false; }};
-  optimize::FunctionTraits functions_{db.get()};
+  VisibleRelations names_{schema_};
+  optimize::FunctionKinds functions_{db.get()};
   optimize::StatisticsByTable statistics_;
   std::array<Column, 2> columns_;
   std::vector<Value> cells_;

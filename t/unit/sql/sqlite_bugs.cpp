@@ -149,6 +149,11 @@ std::vector<BugCase> bug_cases() {
        "1",
        "CREATE @ TABLE tag (x COLLATE NOCASE); CREATE INDEX by_x ON tag (x); INSERT INTO tag VALUES ('a');"
        "CREATE TEMP TABLE unrelated (a)"},
+      {"OR merges two collations", "DELETE FROM pair WHERE (x > y OR y = x) RETURNING id", "1",
+       "CREATE @ TABLE pair (id INT, x TEXT, y TEXT COLLATE NOCASE); CREATE INDEX by_x ON pair (x);"
+       "INSERT INTO pair VALUES (1, 'Blue', 'blue'), (2, 'Blue', 'red')"},
+      {"OR merges two collations", "SELECT id FROM pair WHERE (SELECT 1 FROM lid WHERE id = 8 AND (x > color OR color = x))", "1",
+       "CREATE @ TABLE pair (id INT, x TEXT); INSERT INTO pair VALUES (1, 'Blue'), (2, 'Amber')"},
       {"a subquery converts between 5 and 5.0",
        "WITH q AS MATERIALIZED (SELECT size FROM pot UNION ALL SELECT 15.0) SELECT size / 2 FROM q WHERE size < "
        "'20'",

@@ -15,6 +15,7 @@
 #include "sql/row/index_entries.hpp"
 #include "sql/row/query.hpp"
 #include "sql/schema/shadow_catalog.hpp"
+#include "sql/tree/parameters.hpp"
 #include "unit/sql/memory_kv.hpp"
 
 namespace ddb::test {
@@ -151,16 +152,17 @@ class Twin {
   /// With the conditions that indexes on expressions are found by, as the planner has it.
   std::string planned(const std::string& text) {
     if (!sql::Query::prepare(ours(), text)) return text;
-    sql::Edits numbered{text};
-    sql::number_parameters(sql::parse_statement(text), numbered);
-    const sql::optimize::Names names{*schema_, [](std::string_view) { return false; }};
+    const sql::StatementPtr parsed = sql::parse_owned(text);
+    if (parsed->tree().root() == nullptr) return text;
+    const sql::VisibleRelations names{*schema_};
     const sql::optimize::StatisticsByTable none;
-    sql::optimize::FunctionTraits functions{ours()};
+    sql::optimize::FunctionKinds functions{ours()};
     sql::optimize::Constants constants{ours()};
     constants.bind({});
-    sql::optimize::Rewrite rewrite{numbered.apply(), {names, functions, constants, none}};
-    for (const auto& block : rewrite.blocks.all()) sql::optimize::name_expressions(rewrite, block);
-    return rewrite.result();
+    const sql::optimize::Knowledge knowledge{names, functions, constants, none};
+    sql::optimize::RulePipeline tree{sql::with_numbered_parameters(parsed), knowledge};
+    tree.apply(sql::optimize::name_expressions);
+    return std::string{tree->s.text};
   }
 
  private:

@@ -4,14 +4,13 @@
 #include <doctest/doctest.h>
 #include <sqlite3.h>
 
-#include <filesystem>
-#include <fstream>
-#include <optional>
 #include <random>
 
+#include "sql/bind/scopes.hpp"
 #include "sql/parse/database_names.hpp"
 #include "sql/parse/node_search.hpp"
 #include "unit/sql/database.hpp"
+#include "unit/sql/stock_compiler.hpp"
 #include "unit/support/skip.hpp"
 
 using namespace ddb::sql;
@@ -38,42 +37,16 @@ std::string printed_from_tree(std::string_view sql) {
   return out;
 }
 
-class StockCompiler {
- public:
-  StockCompiler() { sqlite3_open(":memory:", &db_); }
-  ~StockCompiler() { sqlite3_close(db_); }
-  StockCompiler(const StockCompiler&) = delete;
-  StockCompiler& operator=(const StockCompiler&) = delete;
-
-  void run(const std::string& sql) { sqlite3_exec(db_, sql.c_str(), nullptr, nullptr, nullptr); }
-
-  /// False: SQLite refuses the statement.
-  bool agrees(const std::string& sql) {
-    const std::string printed = printed_from_tree(sql);
-    const auto wanted = program(sql);
-    if (!wanted) return false;
-    const bool is_same = program(printed) == wanted;
-    const bool is_too_deep = std::string_view{sqlite3_errmsg(db_)} == "parser stack overflow";
-    REQUIRE_MESSAGE((is_same || is_too_deep), (sql + "\nbecame " + printed));
-    return true;
-  }
-
- private:
-  /// The opcodes and their first three operands.
-  std::optional<std::string> program(const std::string& sql) {
-    sqlite3_stmt* stmt = nullptr;
-    if (sqlite3_prepare_v2(db_, ("EXPLAIN " + sql).c_str(), -1, &stmt, nullptr) != SQLITE_OK) return std::nullopt;
-    std::string out;
-    while (sqlite3_step(stmt) == SQLITE_ROW)
-      for (int column = 1; column <= 4; ++column)
-        out.append(static_cast<const char*>(sqlite3_column_blob(stmt, column)),
-                   static_cast<size_t>(sqlite3_column_bytes(stmt, column))) += ' ';
-    sqlite3_finalize(stmt);
-    return out;
-  }
-
-  sqlite3* db_ = nullptr;
-};
+/// False: SQLite refuses the statement.
+bool compiles_alike(ddb::test::StockCompiler& stock, const std::string& sql) {
+  const std::string printed = printed_from_tree(sql);
+  const auto wanted = stock.program(sql);
+  if (!wanted) return false;
+  const bool is_same = stock.program(printed) == wanted;
+  const bool is_too_deep = std::string_view{sqlite3_errmsg(stock.db())} == "parser stack overflow";
+  REQUIRE_MESSAGE((is_same || is_too_deep), (sql + "\nbecame " + printed));
+  return true;
+}
 
 const std::vector<std::string> statement_forms{
     "SELECT a + b * - c || 'x' COLLATE nocase < 1 << 2 = NOT b OR a NOT BETWEEN b AND c AND ~ c NOT NULL FROM t",
@@ -97,32 +70,13 @@ const std::vector<std::string> statement_forms{
      "'no' "
      ") ; END")};
 
-size_t check_corpus(size_t every) {
-  size_t count = 0, agreed = 0;
-  std::error_code absent;
-  for (const auto& file : std::filesystem::recursive_directory_iterator{ddb::test::shared_path("slt"), absent}) {
-    if (file.path().extension() != ".test") continue;
-    StockCompiler stock;
-    std::ifstream lines{file.path()};
-    for (std::string line; std::getline(lines, line);) {
-      if (!line.starts_with("query") && !line.starts_with("statement")) continue;
-      std::string sql;
-      while (std::getline(lines, line) && line.size() > 1 && !line.starts_with("----")) sql += line + "\n";
-      const StatementKind kind = parse_statement(sql).head.kind;
-      if (kind < StatementKind::select || kind > StatementKind::erase) stock.run(sql);
-      else if (++count % every == 0 && stock.agrees(sql)) ++agreed;
-    }
-  }
-  return agreed;
-}
-
 }  // namespace
 
 TEST_CASE("the tree has SQLite's structure for each form, and for each random variant of it that SQLite accepts") {
-  StockCompiler stock;
+  ddb::test::StockCompiler stock;
   stock.run("CREATE TABLE t (a UNIQUE, b, c, end, left, like); CREATE TABLE u (x); CREATE INDEX i ON u (x); CREATE TABLE v (y)");
   std::vector<std::string> accepted = statement_forms;
-  for (const std::string& sql : accepted) REQUIRE_MESSAGE(stock.agrees(sql), sql);
+  for (const std::string& sql : accepted) REQUIRE_MESSAGE(compiles_alike(stock, sql), sql);
   std::mt19937 random{1};
   const auto some_words = [&](const std::string& text) {
     const size_t first = std::min(text.find(' ', random() % text.size()), text.size());
@@ -137,16 +91,18 @@ TEST_CASE("the tree has SQLite's structure for each form, and for each random va
     const auto [from, taken] = some_words(other);
     sql.replace(at, size, other, from, taken);
     const bool has_tail = sql.starts_with("CREATE T") && sql.contains("END ;");
-    if (size + taken > 0 && !has_tail && stock.agrees(sql)) accepted.push_back(std::move(sql));
+    if (size + taken > 0 && !has_tail && compiles_alike(stock, sql)) accepted.push_back(std::move(sql));
   }
   CHECK(accepted.size() > 1000);
 }
 
 TEST_CASE("the tree has SQLite's structure for a sample of sqllogictest") {
-  if (check_corpus(100) == 0) ddb::test::report_skip("set DDB_SHARED to a directory with slt");
+  if (ddb::test::check_corpus(100, compiles_alike) == 0) ddb::test::report_skip("set DDB_SHARED to a directory with slt");
 }
 
-TEST_CASE("the whole sqllogictest corpus, printed from the tree" * doctest::skip()) { CHECK(check_corpus(1) > 0); }
+TEST_CASE("the whole sqllogictest corpus, printed from the tree" * doctest::skip()) {
+  CHECK(ddb::test::check_corpus(1, compiles_alike) > 0);
+}
 
 TEST_CASE("what is nested too deeply has no tree, and a long chain has one") {
   for (const std::string_view level : {"(", "NOT ", "(SELECT ", "* FROM (SELECT ", "(WITH w AS ", "f(", "CASE "}) {

@@ -4,7 +4,7 @@
 
 #include <sqlite3.h>
 
-#include "sql/parse/declared_columns.hpp"
+#include "sql/bind/comparison_traits.hpp"
 #include "sql/row/query.hpp"
 #include "sql/schema/shadow_reader.hpp"
 #include "sql/schema/stage_ddl.hpp"

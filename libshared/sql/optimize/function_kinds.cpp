@@ -1,4 +1,4 @@
-#include "sql/optimize/function_traits.hpp"
+#include "sql/optimize/function_kinds.hpp"
 
 #include <sqlite3.h>
 
@@ -30,7 +30,7 @@ std::optional<FunctionKind> listed_kind(sqlite3* db, const std::string& name, in
 
 }  // namespace
 
-FunctionKind FunctionTraits::look_up(const Call& call) const {
+FunctionKind FunctionKinds::look_up(const Call& call) const {
   thread_local std::map<Call, FunctionKind> shared;
   if (const auto found = shared.find(call); is_shared_ && found != shared.end()) return found->second;
   const auto kind = listed_kind(db_, call.first, call.second);
@@ -38,7 +38,7 @@ FunctionKind FunctionTraits::look_up(const Call& call) const {
   return kind.value_or(FunctionKind::other);
 }
 
-FunctionKind FunctionTraits::of_call(const Syntax& s, size_t call) {
+FunctionKind FunctionKinds::of_call(const ParsedStatement& s, size_t call) {
   // SQLite has no flag for PostgreSQL's clock, which stands still in a transaction.
   if (s.is_any(call, {"now", "transaction_timestamp", "pg_current_timestamp", "pg_localtimestamp", "pg_current_date"}))
     return FunctionKind::stable;
@@ -49,7 +49,7 @@ FunctionKind FunctionTraits::of_call(const Syntax& s, size_t call) {
   return at->second;
 }
 
-FunctionKind FunctionTraits::of_node(const Syntax& s, const SyntaxNode& node) {
+FunctionKind FunctionKinds::of_node(const ParsedStatement& s, const SyntaxNode& node) {
   if (node.is(NodeKind::call) || node.is(NodeKind::table_call) || node.is(NodeKind::binary)) {
     if (s.is_any(node.token, {"REGEXP", "MATCH"})) return FunctionKind::other;
     if (!node.is(NodeKind::binary)) return of_call(s, node.token);
@@ -57,7 +57,7 @@ FunctionKind FunctionTraits::of_node(const Syntax& s, const SyntaxNode& node) {
   return FunctionKind::deterministic;
 }
 
-FunctionKind FunctionTraits::of_span(const Syntax& s, TokenSpan span) {
+FunctionKind FunctionKinds::of_span(const ParsedStatement& s, TokenSpan span) {
   FunctionKind kind = FunctionKind::deterministic;
   for (const SyntaxNode* const node : nodes_within(s, span)) kind = std::max(kind, of_node(s, *node));
   return kind;

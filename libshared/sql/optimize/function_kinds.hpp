@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "sql/condition/syntax.hpp"
+#include "sql/parse/syntax_tree.hpp"
 
 struct sqlite3;
 
@@ -20,20 +20,20 @@ enum class FunctionKind : uint8_t {
 };
 
 /// Borrows the connection. Not thread-safe.
-class FunctionTraits {
+class FunctionKinds {
  public:
-  explicit FunctionTraits(sqlite3* db) : db_{db} {}
+  explicit FunctionKinds(sqlite3* db) : db_{db} {}
   sqlite3* db() const { return db_; }
   /// Shares the answers with the other connections of this thread that call it: SQLite takes milliseconds to list its functions.
   /// All of these must have the same functions, and their clients no way to add any.
   void share() { is_shared_ = true; }
 
-  /// `call`: a token for which Syntax::is_call() holds.
-  FunctionKind of_call(const Syntax& s, size_t call);
+  /// `call`: the token that names the function of a call or a table_call.
+  FunctionKind of_call(const ParsedStatement& s, size_t call);
   /// The least harmless of all that the span calls.
-  FunctionKind of_span(const Syntax& s, TokenSpan span);
+  FunctionKind of_span(const ParsedStatement& s, TokenSpan span);
   /// Of what the node itself calls; deterministic if that is nothing.
-  FunctionKind of_node(const Syntax& s, const SyntaxNode& node);
+  FunctionKind of_node(const ParsedStatement& s, const SyntaxNode& node);
 
  private:
   using Call = std::pair<std::string, int64_t>;  // the name in lower case, and the number of arguments

@@ -1,0 +1,222 @@
+#include "sql/tree/build.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/assert.hpp"
+#include "sql/parse/schema.hpp"
+
+namespace ddb::sql::build {
+
+namespace {
+
+/// Collects the pieces of one node, from left to right.
+class Node {
+ public:
+  explicit Node(NodeKind kind, Precedence level = Precedence::atom) : shape_{.kind = kind, .loosest = level} {}
+
+  /// A keyword or a symbol.
+  Node& put(std::string_view word) {
+    const bool is_word = lower(word.front()) >= 'a' && lower(word.front()) <= 'z';
+    if (word == ")" || word == "," || word == ".") touch();
+    token(is_word ? TokenKind::word : TokenKind::symbol, std::string{word});
+    return word == "(" || word == "." ? touch() : *this;
+  }
+  Node& put(Subtree child) { return add({.child = std::move(child)}); }
+  Node& token(TokenKind kind, std::string text) { return add({.kind = kind, .text = std::move(text)}); }
+  Node& name(std::string_view unquoted) { return token(TokenKind::quoted, quote_name(unquoted)); }
+  Node& operand(Subtree expression) { return put(as_operand(std::move(expression), shape_.kind)); }
+  Node& list(Subtrees items) {
+    for (bool is_first = true; Subtree & item : items) (std::exchange(is_first, false) ? *this : put(",")).put(std::move(item));
+    return *this;
+  }
+  Node& alias(std::string_view unquoted) { return unquoted.empty() ? *this : put("AS").name(unquoted).mark(); }
+  Node& clause(Subtree child) {
+    for (Subtree::Piece& keyword : keywords_of(child.kind())) add(std::move(keyword));
+    return put(std::move(child));
+  }
+  /// Makes the last token the one that SyntaxNode::token means.
+  Node& mark() { return pieces_.back().is_named_token = true, *this; }
+  /// Leaves no space before the next piece.
+  Node& touch() { return touches_ = true, *this; }
+
+  Subtree done() { return {shape_, std::move(pieces_)}; }
+
+ private:
+  Node& add(Subtree::Piece piece) {
+    if (std::exchange(touches_, false)) piece.gap = {};
+    pieces_.push_back(std::move(piece));
+    return *this;
+  }
+
+  SyntaxNode shape_;
+  std::vector<Subtree::Piece> pieces_;
+  bool touches_ = false;
+};
+
+Precedence precedence_of(std::string_view symbol) {
+  const auto is_any = [&](std::initializer_list<std::string_view> all) { return std::ranges::count(all, symbol) > 0; };
+  if (is_any({"=", "<>", "IS"})) return Precedence::equality;
+  if (is_any({"<", "<=", ">", ">="})) return Precedence::order;
+  if (is_any({"+", "-"})) return Precedence::sums;
+  DDB_ASSERT(is_any({"*", "/", "%"}));
+  return Precedence::products;
+}
+
+Subtree connected(NodeKind kind, Subtrees operands) {
+  DDB_ASSERT(!operands.empty());
+  if (operands.size() == 1) return std::move(operands.front());
+  const bool is_and = kind == NodeKind::conjunction;
+  Node node{kind, is_and ? Precedence::ands : Precedence::ors};
+  for (size_t i = 0; i < operands.size(); ++i) {
+    if (i > 0) node.put(is_and ? "AND" : "OR");
+    if (i == 1) node.mark();
+    node.operand(std::move(operands[i]));
+  }
+  return node.done();
+}
+
+/// Internal functions begin with a dollar sign, which needs quotes.
+Node opened_call(std::string_view function) {
+  Node node{NodeKind::call};
+  (function.starts_with('$') ? node.name(function) : node.put(function)).mark().touch().put("(");
+  return node;
+}
+
+/// The list of such items, of which each may be a bare expression.
+Subtree list_of(NodeKind list, NodeKind item, Subtrees items) {
+  for (Subtree& one : items)
+    if (one.is_expression()) one = Node{item}.put(std::move(one)).done();
+  return Node{list}.list(std::move(items)).done();
+}
+
+}  // namespace
+
+Subtree literal(TokenKind kind, std::string spelling) {
+  return Node{NodeKind::literal}.token(kind, std::move(spelling)).mark().done();
+}
+Subtree null() { return literal(TokenKind::word, "NULL"); }
+Subtree text(std::string_view value) { return literal(TokenKind::string, quote_text(value)); }
+Subtree parameter(size_t number) { return literal(TokenKind::parameter, "?" + std::to_string(number)); }
+
+Subtree integer(int64_t value) {
+  const std::string digits = std::to_string(value);
+  return value < 0 ? prefix("-", literal(TokenKind::integer, digits.substr(1))) : literal(TokenKind::integer, digits);
+}
+
+Subtree column(std::string_view label, std::string_view name) {
+  Node node{NodeKind::column};
+  if (!label.empty()) node.name(label).put(".");
+  return node.name(name).mark().done();
+}
+
+Subtree prefix(std::string_view symbol, Subtree operand) {
+  return Node{NodeKind::unary, symbol == "NOT" ? Precedence::nots : Precedence::sign}
+      .put(symbol)
+      .mark()
+      .operand(std::move(operand))
+      .done();
+}
+
+Subtree infix(Subtree left, std::string_view symbol, Subtree right) {
+  return Node{NodeKind::binary, precedence_of(symbol)}
+      .operand(std::move(left))
+      .put(symbol)
+      .mark()
+      .operand(std::move(right))
+      .done();
+}
+
+Subtree between(Subtree value, Subtree low, Subtree high) {
+  Node node{NodeKind::between, Precedence::equality};
+  return node.operand(std::move(value)).put("BETWEEN").mark().operand(std::move(low)).put("AND").operand(std::move(high)).done();
+}
+
+Subtree in(Subtree value, Subtree list) {
+  DDB_ASSERT(list.is(NodeKind::row) || list.is(NodeKind::subquery));
+  return Node{NodeKind::in, Precedence::equality}.operand(std::move(value)).put("IN").mark().put(std::move(list)).done();
+}
+
+Subtree collate(Subtree operand, std::string_view name) {
+  if (name.empty()) return operand;
+  return Node{NodeKind::collate, Precedence::collation}.operand(std::move(operand)).put("COLLATE").mark().name(name).done();
+}
+
+Subtree all_of(Subtrees operands) { return connected(NodeKind::conjunction, std::move(operands)); }
+Subtree any_of(Subtrees operands) { return connected(NodeKind::disjunction, std::move(operands)); }
+Subtree parentheses(Subtree expression) {
+  return Node{NodeKind::parentheses}.put("(").put(std::move(expression)).put(")").done();
+}
+
+Subtree as_operand(Subtree expression, NodeKind of) {
+  const Precedence bound = of == NodeKind::disjunction   ? Precedence::ors
+                           : of == NodeKind::conjunction ? Precedence::ands
+                           : of >= NodeKind::unary       ? Precedence::sign
+                                                         : Precedence::none;
+  return expression.loosest() <= bound ? parentheses(std::move(expression)) : std::move(expression);
+}
+
+Subtree row(Subtrees values) { return Node{NodeKind::row}.put("(").list(std::move(values)).put(")").done(); }
+Subtree call(std::string_view function, Subtrees arguments) {
+  return opened_call(function).list(std::move(arguments)).put(")").done();
+}
+Subtree call_on_rows(std::string_view function) { return opened_call(function).put("*").put(")").done(); }
+
+Subtree case_when(Subtree condition, Subtree outcome) {
+  Node node{NodeKind::cases};
+  node.put("CASE").put("WHEN").put(std::move(condition)).put("THEN");
+  return node.put(Node{NodeKind::outcome}.put(std::move(outcome)).done()).put("END").done();
+}
+
+Subtree subquery(Subtree query) { return Node{NodeKind::subquery}.put("(").put(std::move(query)).put(")").done(); }
+Subtree exists(Subtree query) { return Node{NodeKind::exists}.put("EXISTS").put(subquery(std::move(query))).done(); }
+
+Subtree star() { return Node{NodeKind::star}.put("*").done(); }
+Subtree result(Subtree expression, std::string_view alias) {
+  return Node{NodeKind::result}.put(std::move(expression)).alias(alias).done();
+}
+Subtree table(std::string_view name) { return Node{NodeKind::table}.name(name).mark().done(); }
+Subtree source(Subtree item, std::string_view alias) { return Node{NodeKind::source}.put(std::move(item)).alias(alias).done(); }
+Subtree from(Subtree item, std::string_view alias) { return Node{NodeKind::from}.put(source(std::move(item), alias)).done(); }
+
+Subtree sort_term(Subtree expression, bool descending, bool nulls_last) {
+  Node node{NodeKind::sort_term};
+  node.put(std::move(expression));
+  if (descending) node.put("DESC");
+  if (nulls_last) node.put("NULLS").put("LAST");
+  return node.done();
+}
+
+Subtree clause(NodeKind kind, Subtrees expressions) { return Node{kind}.list(std::move(expressions)).done(); }
+
+std::vector<Subtree::Piece> keywords_of(NodeKind clause) {
+  switch (clause) {
+    case NodeKind::from: return {{.text = "FROM"}};
+    case NodeKind::where: return {{.text = "WHERE"}};
+    case NodeKind::group_by: return {{.text = "GROUP"}, {.text = "BY"}};
+    case NodeKind::having: return {{.text = "HAVING"}};
+    case NodeKind::order_by: return {{.text = "ORDER"}, {.text = "BY"}};
+    case NodeKind::limit: return {{.text = "LIMIT"}};
+    default: return {};
+  }
+}
+
+Subtree query(Select select) {
+  Node arm{NodeKind::select};
+  arm.put("SELECT").put(list_of(NodeKind::results, NodeKind::result, std::move(select.results)));
+  if (select.from) arm.clause(*std::move(select.from));
+  if (select.where) arm.clause(clause(NodeKind::where, {*std::move(select.where)}));
+  if (!select.group_by.empty()) arm.clause(clause(NodeKind::group_by, std::move(select.group_by)));
+  if (select.having) arm.clause(clause(NodeKind::having, {*std::move(select.having)}));
+  Node whole{NodeKind::query};
+  if (select.with) whole.put(*std::move(select.with));
+  whole.put(arm.done());
+  if (!select.order_by.empty()) whole.clause(list_of(NodeKind::order_by, NodeKind::sort_term, std::move(select.order_by)));
+  if (!select.limit) return whole.done();
+  Node limit{NodeKind::limit};
+  limit.put(*std::move(select.limit));
+  if (select.offset) limit.put("OFFSET").mark().put(*std::move(select.offset));
+  return whole.clause(limit.done()).done();
+}
+
+}  // namespace ddb::sql::build
