@@ -1,7 +1,8 @@
 #include "sql/bind/joined_columns.hpp"
 
 #include <algorithm>
-#include <span>
+
+#include "base/assert.hpp"
 
 namespace ddb::sql {
 
@@ -53,7 +54,7 @@ class JoinedColumns {
     const bool is_listed = found != list.end();
     if (is_stored(item) && (is_listed || may_have(item, name)))
       all.push_back({&item, is_listed ? std::optional{found->name} : std::nullopt});
-    return is_listed && columns_.of(item).is_exact;
+    return is_listed && columns_.of(item).is_known();
   }
 
   void add_named(const Side& side, std::string_view name, bool takes_first) {
@@ -66,7 +67,9 @@ class JoinedColumns {
     for (const SyntaxNode* const item : side) {
       if (!is_stored(*item)) continue;
       const ColumnList& list = columns_.of(*item);
-      if (!list.is_whole || std::ranges::any_of(list.columns, &std::string::empty, &SourceColumn::name)) all.push_back({item});
+      if (!list.is_whole || !list.has_certain_names ||
+          std::ranges::any_of(list.columns, &std::string::empty, &SourceColumn::name))
+        all.push_back({item});
       for (const SourceColumn& column : list.columns)
         if (std::ranges::any_of(other, [&](const SyntaxNode* one) { return may_have(*one, column.name); }))
           all.push_back({item, column.name});
@@ -82,6 +85,7 @@ class JoinedColumns {
 }  // namespace
 
 std::vector<JoinedColumn> joined_columns(Resolver& names) {
+  DDB_ASSERT(names.statement().tree().root() != nullptr);
   JoinedColumns found{names};
   for (const SyntaxNode& node : names.statement().tree().nodes())
     if (node.is(NodeKind::from)) found.add_joins(node);

@@ -14,7 +14,7 @@ struct JoinedColumn {
   std::optional<std::string> name{};     // nullopt: it may be any of the relation's
 };
 
-/// In doubt there are too many. Those of subqueries and parts of WITH are left out, because their queries name what they read.
+/// The statement must have a tree. In doubt there are too many. Those of subqueries and parts of WITH are left out, because their queries name what they read.
 std::vector<JoinedColumn> joined_columns(Resolver& names);
 
 }  // namespace ddb::sql

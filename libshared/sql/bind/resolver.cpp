@@ -123,7 +123,11 @@ Resolver::Search Resolver::search_source(const Source& source, const Name& name)
   const Search in_doubt{.doubtful = &source, .is_certain = false};
   if (source.nested != nullptr) {
     const bool is_own_label = same_name(name.label, source.label);
-    return {search_sources(*source.nested, is_own_label ? Name{"", "", name.column} : name).found, &source, false};
+    Search inner = search_sources(*source.nested, is_own_label ? Name{"", "", name.column} : name);
+    // One table in parentheses may lose its alias, and get its name back.
+    const bool may_have_label = !name.label.empty() && source.nested->sources.size() == 1;
+    if (inner.is_certain && !inner.has_meaning() && !may_have_label && !may_be_generated_name(name.column)) return {};
+    return {std::move(inner.found), &source, false};
   }
   const auto found = [&](SourceColumn column, bool is_certain) {
     column.source = &source;
@@ -146,7 +150,8 @@ Resolver::Search Resolver::search_source(const Source& source, const Name& name)
   const ColumnList& list = columns_.of(*source.item);
   bool has_unnamed = false;
   for (const SourceColumn& column : list.columns) {
-    if (same_name(column.heading, name.column)) return found(column, !column.name.empty() && list.is_exact);
+    if (same_name(column.heading, name.column))
+      return found(column, !column.name.empty() && list.is_exact && list.has_certain_names);
     has_unnamed |= column.name.empty();
   }
   return !list.is_known() || (has_unnamed && may_be_generated_name(name.column)) ? in_doubt : Search{};
@@ -203,7 +208,7 @@ std::optional<std::vector<SourceColumn>> Resolver::expand(const SyntaxNode& star
 std::vector<Meaning> Resolver::outputs_of(const SyntaxNode& select) {
   const ColumnList& list = columns_.of(select);
   std::vector<Meaning> outputs;
-  for (size_t i = 0; list.is_known() && i < list.columns.size(); ++i)
+  for (size_t i = 0; list.has_known_values() && i < list.columns.size(); ++i)
     outputs.push_back(meaning_of_output(select, list.columns[i]));
   return outputs;
 }

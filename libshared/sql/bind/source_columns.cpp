@@ -32,6 +32,10 @@ void add_named(ColumnList& list, const std::string& name, ComparisonTraits trait
   list.columns.push_back({.name = name, .traits = std::move(traits), .position = list.columns.size(), .heading = name});
 }
 
+bool is_likelihood(const ParsedStatement& s, const SyntaxNode& node) {
+  return is_call_of(s, node, {"likely", "unlikely", "likelihood"});
+}
+
 void make_traits_inexact(ColumnList& list) {
   for (SourceColumn& column : list.columns) column.traits.is_exact = false;
 }
@@ -86,7 +90,7 @@ ColumnList SourceColumns::of_view(std::string_view create, bool is_temporary) {
   make_traits_inexact(list);
   for (SourceColumn& column : list.columns) {
     column.expression = nullptr;
-    list.is_exact &= !is_rowid_name(column.name);  // a view calls it by the name of the INTEGER PRIMARY KEY
+    list.has_certain_names &= !is_rowid_name(column.name);  // a view calls it by the name of the INTEGER PRIMARY KEY
   }
   return list;
 }
@@ -131,7 +135,8 @@ void SourceColumns::merge_arms(const SyntaxNode& query, ColumnList& list) {
   const auto compare_with = [&](const ColumnList& other) {
     for (size_t i = 0; i < merged.columns.size(); ++i) {
       ComparisonTraits& traits = merged.columns[i].traits;
-      const ComparisonTraits* const second = other.is_known() && i < other.columns.size() ? &other.columns[i].traits : nullptr;
+      const ComparisonTraits* const second =
+          other.has_known_values() && i < other.columns.size() ? &other.columns[i].traits : nullptr;
       traits.is_exact &= second != nullptr && second->is_exact && second->agrees_with(traits);
     }
   };
@@ -151,6 +156,7 @@ void SourceColumns::give_names(const SyntaxNode* given, ColumnList& list) const 
     list.columns.resize(std::min(list.columns.size(), given->children.size()));
     list.is_whole = false;
   }
+  list.has_certain_names |= given != nullptr;
   for (size_t i = 0; i < list.columns.size(); ++i) {
     SourceColumn& column = list.columns[i];
     column.source = nullptr;
@@ -162,8 +168,11 @@ void SourceColumns::give_names(const SyntaxNode* given, ColumnList& list) const 
 
 ColumnList SourceColumns::of_row(const SyntaxNode& row) {
   ColumnList list{.is_whole = true};
-  for (const SyntaxNode* const value : row.children)
+  for (const SyntaxNode* const value : row.children) {
     add_named(list, "column" + std::to_string(list.columns.size() + 1), traits(*value));
+    const SyntaxNode& core = without_collation(*value);
+    list.has_certain_names &= !core.is(NodeKind::column) && !is_likelihood(s_, core);
+  }
   return list;
 }
 
@@ -180,8 +189,7 @@ ColumnList SourceColumns::of_select(const SyntaxNode& select) {
     }
     const SyntaxNode& value = (*result)[0];
     const std::string name = name_of(*result);
-    // SQLite may give likely(a) the name of a.
-    list.is_exact &= !name.empty() || !is_call_of(s_, without_collation(value), {"likely", "unlikely", "likelihood"});
+    list.has_certain_names &= !name.empty() || !is_likelihood(s_, without_collation(value));
     list.columns.push_back({.name = name,
                             .traits = traits(value),
                             .heading = name.empty() ? std::string{s_.cut(result->span)} : name,
@@ -208,7 +216,7 @@ ColumnList SourceColumns::of_star(const Block& block, std::string_view label) {
       if (source.nested == nullptr) list.columns.back().source = &source;
       list.columns.back().expression = nullptr;
     }
-    list.is_exact &= own.is_exact && source.nested == nullptr;
+    list.is_exact &= own.is_exact && own.has_certain_names && source.nested == nullptr;
     list.is_whole = own.is_whole && list.columns.size() <= results_max;
     if (!list.is_whole) break;
   }

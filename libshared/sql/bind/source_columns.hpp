@@ -24,10 +24,13 @@ struct SourceColumn {
 struct ColumnList {
   std::vector<SourceColumn> columns{};
   bool is_whole = false;  // false: * would show further columns, which are not known
-  /// False: SQLite may give the columns other names, have hidden ones beside them, or compute them from both sides of a join.
+  /// False: there may be hidden columns beside them, or SQLite may compute them from both sides of a join.
   bool is_exact = true;
+  /// False: SQLite may call a column by a name within its expression, as it calls likely(a) and VALUES (a) by a.
+  bool has_certain_names = true;
 
-  bool is_known() const { return is_whole && is_exact; }
+  bool has_known_values() const { return is_whole && is_exact; }
+  bool is_known() const { return has_known_values() && has_certain_names; }
 };
 
 /// True for the names that SQLite makes up: a:1 for a repeated one, and column2 for true and false.

@@ -237,8 +237,9 @@ class FragmentPart final : SplitPart {
     if (block_.group_by != nullptr) {
       for (const SyntaxNode* const term : block_.group_by->children) add_key(term_for_fragment(*term), term);
     } else if (!facts_.has_aggregate(*block_.node)) {
-      for (const Meaning& output : names_.outputs_of(*block_.node))
-        add_key(value_of(output), output.column ? &block_.results() : output.expression);
+      const std::vector<Meaning> outputs = names_.outputs_of(*block_.node);
+      if (outputs.empty()) refuse("the columns of * are not known");
+      for (const Meaning& output : outputs) add_key(value_of(output), output.column ? &block_.results() : output.expression);
     }
     std::ranges::rotate(keys, keys.begin() + distinct_keys);
     if (!keys.empty()) return;

@@ -173,8 +173,10 @@ class SelectPlanner {
     std::vector<Scalar> keys;
     if (!is_shown) {
       // UNION shows one of equal rows.
-      for (const Meaning& output : planning_.names.outputs_of(select_)) {
-        if (!block_.compound || groups_) return checks;
+      if (!block_.compound || groups_) return checks;
+      const std::vector<Meaning> outputs = planning_.names.outputs_of(select_);
+      if (outputs.empty()) return shows_order;
+      for (const Meaning& output : outputs) {
         Compiled key = output.column ? scope_.value_of(*output.column) : compile(*output.expression);
         if (key) key = planning_.compiler.group_key(*key);
         if (!key) return shows_order;

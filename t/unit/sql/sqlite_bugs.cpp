@@ -149,6 +149,12 @@ std::vector<BugCase> bug_cases() {
        "1",
        "CREATE @ TABLE tag (x COLLATE NOCASE); CREATE INDEX by_x ON tag (x); INSERT INTO tag VALUES ('a');"
        "CREATE TEMP TABLE unrelated (a)"},
+      {"RETURNING borrows a type",
+       "INSERT INTO lid VALUES (1, 1, 'RED') RETURNING (SELECT count(*) FROM (pot JOIN (SELECT 1)) WHERE lid.color = pot.color)",
+       "1"},
+      {"RETURNING borrows a type",
+       "INSERT INTO tag VALUES (1, 'RED') RETURNING (SELECT count(*) FROM (pot JOIN (SELECT 1)) WHERE shade = pot.color)", "1",
+       "CREATE @ TABLE tag (n INTEGER PRIMARY KEY, shade TEXT COLLATE NOCASE)"},
       {"OR merges two collations", "DELETE FROM pair WHERE (x > y OR y = x) RETURNING id", "1",
        "CREATE @ TABLE pair (id INT, x TEXT, y TEXT COLLATE NOCASE); CREATE INDEX by_x ON pair (x);"
        "INSERT INTO pair VALUES (1, 'Blue', 'blue'), (2, 'Blue', 'red')"},

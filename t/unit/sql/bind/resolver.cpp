@@ -185,9 +185,10 @@ class ScopeGrammar {
       {'E',
        {"%N", "1", "%N", "%N", "%L.%N", "%N + %E", "%N COLLATE rtrim", "rowid", "(SELECT %E)", "(SELECT %E FROM %S)",
         "EXISTS (%Q)"}},
-      {'R', {"*", "%E", "%E AS %N", "%E AS %N, %E", "%L.*", "%E AS %N, *"}},
+      {'R', {"*", "%E", "likely(%N)", "%E AS %N", "%E AS %N, %E", "%L.*", "%E AS %N, *"}},
       {'S',
-       {"t", "u", "w", "v", "t AS x", "u AS y", "w AS t", "(%Q)", "(%Q) AS %L", "p", "json_each(%E) AS y", "(u JOIN w ON %E)"}},
+       {"t", "u", "w", "v", "t AS x", "u AS y", "w AS t", "(%Q)", "(%Q) AS %L", "p", "json_each(%E) AS y", "(u JOIN w ON %E)",
+        "(VALUES (%E))", "(t AS x)"}},
       {'F',
        {"%S", "%S", "%S, %S", "%S JOIN %S USING (%N)", "%S NATURAL JOIN %S", "%S LEFT JOIN %S ON %E",
         "%S RIGHT JOIN %S USING (%N)"}},
@@ -274,8 +275,15 @@ TEST_CASE("resolver: where a name may mean something else, it has no meaning") {
   CHECK(meanings_in("SELECT (SELECT a FROM json_each('[]')) FROM t") == "?");
   CHECK(meanings_in("SELECT a, d FROM t JOIN u USING (a)") == "t u");
   CHECK(meanings_in("SELECT a, d FROM t FULL JOIN u USING (a)") == "? u");
+  CHECK(meanings_in("SELECT (SELECT a FROM (VALUES (t.a))), (SELECT a FROM (SELECT likely(u.a) FROM u)) FROM t") == "? t ? u");
   CHECK(meanings_in("SELECT rowid, t.rowid FROM t, u") == "? t");
   CHECK(meanings_in("SELECT (WITH p AS (SELECT a) SELECT (SELECT * FROM p) FROM u) FROM t") == "?");
+}
+
+TEST_CASE("resolver: a natural join with VALUES may compare any column") {
+  StockCompiler stock;
+  stock.run(colliding_tables);
+  CHECK(is_resolved(stock, "SELECT (SELECT c FROM t NATURAL JOIN (VALUES (u.a))) FROM u"));
 }
 
 TEST_CASE("resolver: traits pass through subqueries, and are exact only if all arms agree") {

@@ -103,6 +103,7 @@ class ReportGrammar {
                      "SELECT x.s, max(x.id) FROM %T x WHERE %W",
                      "SELECT x.n, rank() OVER (ORDER BY %G) FROM %R GROUP BY x.n ORDER BY 1",
                      "SELECT DISTINCT %E, %E FROM %R WHERE %W ORDER BY 1%D, 2",
+                     "SELECT DISTINCT likely(x.n) FROM %T x ORDER BY 1",
                      "SELECT x.n > 1 AND 0, x.n, count(*) FROM %T x GROUP BY 1, 2 ORDER BY 1, 2",
                      "SELECT * FROM %T x WHERE %W ORDER BY %E%D, id LIMIT 5 OFFSET ?1",
                      "SELECT x.id, %E AS n FROM %T x ORDER BY n%D, n + 0, 1 LIMIT %N",
