@@ -30,7 +30,7 @@ struct sqlite3;
 
 namespace ddb::sql {
 
-class ReadCursor;
+class JoinLookups;
 
 /// One table as its module knows it. Plans are interned: idxNum is a place in `plans`.
 struct ReadTable {
@@ -83,7 +83,7 @@ struct ReadContext {
   RouteLog* log = nullptr;                                   // of EXPLAIN ROUTE
   TotalsRead* totals = nullptr;                              // wanted of its table's rows, in place of them
   std::optional<FirstRead> first;                            // for the statement's only cursor, which takes it
-  std::vector<ReadCursor*> cursors;                          // open ones, in order of opening
+  std::vector<JoinLookups*> cursors;                         // open ones, in order of opening
   bool reopens = false;                       // the statement has closed some, and goes on: a recursive one does at every step
   std::map<const Table*, TableCache> caches;  // by table, which the other side of a migration has once more
   std::map<const ReadPlan*, TableCache> subsets;  // of tables that a few outer rows search without an index
@@ -109,8 +109,8 @@ struct ReadContext {
   }
   /// What a column of a read table is compared with may have come from a column, whose affinity SQLite applies to both.
   bool columns_meet() const { return other_values || cursors.size() > 1; }
-  void opened(ReadCursor* cursor) { cursors.push_back(cursor); }
-  void closed(ReadCursor* cursor) {
+  void opened(JoinLookups* cursor) { cursors.push_back(cursor); }
+  void closed(JoinLookups* cursor) {
     std::erase(cursors, cursor);
     reopens = true;
     if (cursors.empty()) forget_joins();

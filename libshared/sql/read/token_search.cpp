@@ -1,10 +1,11 @@
-// A read cursor asks a token index which rows may fulfil a condition, and reads only those.
+#include "sql/read/token_search.hpp"
+
 #include <algorithm>
 #include <utility>
 
 #include "sql/condition/token_conditions.hpp"
-#include "sql/read/read_cursor.hpp"
 #include "sql/row/container_tokens.hpp"
+#include "sql/row/index_entries.hpp"
 #include "sql/text/candidates.hpp"
 #include "sql/text/matcher.hpp"
 
@@ -70,29 +71,29 @@ Result<std::vector<KeyPiece>> matches_within(const TokenIndex& index, const Text
 
 }  // namespace
 
-/// The pieces stay as they are where the index cannot help: it is younger than what is read, or too many rows have the tokens.
-Result<void> ReadCursor::narrow(sqlite3_value* condition) {
+Result<void> TokenSearch::narrow(const CursorSource& source, sqlite3_value* condition, std::vector<KeyPiece>& pieces) {
+  ReadContext& context = source.context();
   const ValueView value = view_of(condition);
-  if (codec::is_null(value)) pieces_.clear();  // each of the conditions is NULL then
+  if (codec::is_null(value)) pieces.clear();  // each of the conditions is NULL then
   const auto* const text = std::get_if<std::string_view>(&value);
-  const Index& index = *table().index(plan_->narrowing->index);
-  if (text == nullptr || (context_.as_of && context_.as_of < table().readable_since(index.id))) return {};
-  auto query = candidates_of_condition(*text, table_.trigrams);
+  const Index& index = *source.table().index(source.plan().narrowing->index);
+  if (text == nullptr || (context.as_of && context.as_of < source.table().readable_since(index.id))) return {};
+  auto query = candidates_of_condition(*text, source.read_table().trigrams);
   if (!query || !*query) return query ? Result<void>{} : std::unexpected(query.error());
-  context_.one_query = false;
+  context.one_query = false;
   tokens_ = *std::move(query);
-  matches_max_ = plan_->reverse ? SIZE_MAX : first_matches;  // a Matcher only goes up
-  return find_matches();
+  matches_max_ = source.plan().reverse ? SIZE_MAX : first_matches;  // a Matcher only goes up
+  return find_matches(source, pieces);
 }
 
-/// Replaces the beginning of the pieces, which ascend, by its matches. A LIMIT may make the rest needless.
-Result<void> ReadCursor::find_matches() {
-  const Index& index = *table().index(plan_->narrowing->index);
-  auto keys = matches_within({reader(), index_prefix(table(), index)}, *tokens_, row_prefix(table()), pieces_, matches_max_);
+Result<void> TokenSearch::find_matches(const CursorSource& source, std::vector<KeyPiece>& pieces) {
+  const Table& table = source.table();
+  const Index& index = *table.index(source.plan().narrowing->index);
+  auto keys = matches_within({source.reader(), index_prefix(table, index)}, *tokens_, row_prefix(table), pieces, matches_max_);
   matches_max_ = std::min(matches_max_, matches_at_once_max / matches_growth) * matches_growth;
   if (!keys || std::ranges::all_of(*keys, &KeyPiece::point)) tokens_.reset();
   if (!keys) return keys.error().code == Code::too_long ? Result<void>{} : std::unexpected(keys.error());
-  pieces_ = *std::move(keys);
+  pieces = *std::move(keys);
   return {};
 }
 
