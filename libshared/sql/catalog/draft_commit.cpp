@@ -1,10 +1,11 @@
-// What a transaction has made of the schema becomes everybody's: SchemaChanger::commit and what follows it.
+#include "sql/catalog/draft_commit.hpp"
+
 #include <algorithm>
 
 #include "base/rule.hpp"
-#include "sql/catalog/frozen_tables.hpp"
+#include "sql/catalog/change_checks.hpp"
+#include "sql/catalog/index_states.hpp"
 #include "sql/catalog/named_txn.hpp"
-#include "sql/catalog/schema_change.hpp"
 #include "sql/catalog/schema_level.hpp"
 #include "sql/numbering/given_numbers.hpp"
 #include "sql/row/attempts.hpp"
@@ -50,7 +51,8 @@ std::vector<env::KeySpan> left_by(const Draft& draft, bool placed) {
   return dropped;
 }
 
-/// SC15: those that the transaction has scanned and freezes.
+}  // namespace
+
 Result<ScannedTables> scanned_and_frozen(env::Kv& kv, Draft& draft) {
   ScannedTables tables{kv, draft.ticket().name()};
   for (const uint64_t id : frozen_tables(draft.base(), *draft.schema())) {
@@ -61,56 +63,46 @@ Result<ScannedTables> scanned_and_frozen(env::Kv& kv, Draft& draft) {
   return tables;
 }
 
-}  // namespace
-
 /// Indexes that the transaction drops are read by nobody when they go, but kept up until then. `closed`: since which version.
-Result<void> SchemaChanger::close_dropped(const Draft& draft, std::map<IndexRef, uint64_t>& closed) {
+Result<void> DraftCommitter::close_dropped(const Draft& draft, std::map<IndexRef, uint64_t>& closed) {
   Result<void> done;
   each_dropped_index(draft, [&](uint64_t table, uint64_t id) {
     const IndexRef ref{table, id};
     const auto schema = gateway_.schema();
-    const Index* const index = done ? find(*schema, ref) : nullptr;
+    const Index* const index = done ? find_index(*schema, ref) : nullptr;
     if (index == nullptr || index->state != IndexState::public_) return;
-    const auto since = step(ref, IndexState::public_, IndexState::write_only);
+    const auto since = step_index(publisher_, ref, IndexState::public_, IndexState::write_only);
     if (!since) done = std::unexpected(since.error());
     if (since && *since > 0) closed[ref] = *since;
   });
   return done;
 }
 
-Result<void> SchemaChanger::commit(Draft& draft, const CommitRows& rows, bool placed) {
-  if (auto free = none_is_moving(draft.base(), *draft.schema()); !free) return free;  // before any index is closed
-  auto scanned = scanned_and_frozen(kv_, draft);
-  if (!scanned) return std::unexpected(scanned.error());
-  if (auto known = scanned->empty() ? Result<void>{} : gateway_.all_know(level_of_frozen_tables); !known) return known;
-  const CommitRows checked_rows = [&](env::Write marker) {
-    const auto unchanged = scanned->check_unchanged();
-    return unchanged ? rows(std::move(marker)) : unchanged;
-  };
-  const Turn turn{changing_, options_};
+Result<void> DraftCommitter::commit(Draft& draft, const CommitRows& rows, bool placed) {
   std::map<IndexRef, uint64_t> closed;
-  Place place;
+  SchemaPublisher::Place place;
   auto done = with_attempts(draft_attempts_max, [&](int attempt) -> Attempted<> {
-    place = queue_after(attempt);
+    place = publisher_.queue_after(attempt);
     if (auto all_closed = close_dropped(draft, closed); !all_closed) return all_closed;
-    if (const auto doubted = doubt_dropped(draft.base(), *draft.schema()); !doubted) return std::unexpected(doubted.error());
-    const auto committed = try_commit(draft, rows ? checked_rows : rows, placed);
+    if (const auto doubted = publisher_.doubt_dropped(draft.base(), *draft.schema()); !doubted)
+      return std::unexpected(doubted.error());
+    const auto committed = try_commit(draft, rows, placed);
     if (!committed) return std::unexpected(committed.error());
     if (*committed) return {};
     return schema_keeps_changing();
   });
   if (done) return done;
-  for (const auto& [index, since] : closed) (void)open(index, since);
+  for (const auto& [index, since] : closed) (void)open_index(publisher_, index, since);
   return done;
 }
 
 /// False: another change came in between.
-Result<bool> SchemaChanger::try_commit(Draft& draft, const CommitRows& rows, bool placed) {
+Result<bool> DraftCommitter::try_commit(Draft& draft, const CommitRows& rows, bool placed) {
   const auto before = drafts_.settled();
   if (!before) return std::unexpected(before.error());
   bool is_read = false;  // by a neighbour, which would miss what is written without it
   each_dropped_index(draft, [&](uint64_t table, uint64_t id) {
-    const Index* const index = find(before->schema, {table, id});
+    const Index* const index = find_index(before->schema, {table, id});
     is_read = is_read || (index != nullptr && index->state == IndexState::public_);
   });
   if (is_read) return false;
@@ -139,12 +131,9 @@ Result<bool> SchemaChanger::try_commit(Draft& draft, const CommitRows& rows, boo
   });
   const IdBlock& ids = draft.ticket().record.ids.back();
   if (before->schema.next_id == ids.end) after->next_id = draft.next_id();
-  if (auto stamped = stamp(before->schema, *after); !stamped) return std::unexpected(stamped.error());
+  if (auto stamped = stamp_now(kv_, before->schema, *after); !stamped) return std::unexpected(stamped.error());
   const auto dropped = left_by(draft, placed);
-  {
-    const Turn turn{shadow_busy_, options_};
-    drafts_.shadows().keep(std::move(shadow_));
-  }
+  shadow_.give_back();
   if (!rows) return drafts_.publish(draft.ticket(), *before, *after, dropped);
 
   if (after->access != before->schema.access)
@@ -168,8 +157,7 @@ Result<bool> SchemaChanger::try_commit(Draft& draft, const CommitRows& rows, boo
   return committed ? Result<bool>{true} : std::unexpected(committed.error());
 }
 
-Result<void> SchemaChanger::follow(const Draft& draft) {
-  const Turn turn{changing_, options_};
+Result<void> DraftCommitter::follow(const Draft& draft) {
   for (const auto& [id, table] : draft.base().tables) {
     if (draft.schema()->tables.contains(id)) continue;
     row_ids_.forget(id);
@@ -179,13 +167,13 @@ Result<void> SchemaChanger::follow(const Draft& draft) {
   each_old_table(draft, [&](const Table& was, const Table& is) {
     for (const Index& index : is.indexes) {
       if (was.index(index.id) != nullptr) continue;
-      auto built = build({is.id, index.id});
+      auto built = builder_.build({is.id, index.id});
       if (built || !done) continue;
       built.error().message = "without index " + index.name + ": " + built.error().message;
       done = std::move(built);
     }
   });
-  return done ? forget_bridges() : done;
+  return done ? publisher_.forget_bridges() : done;
 }
 
 }  // namespace ddb::sql

@@ -1,16 +1,10 @@
-// What the schema after a migration needs before it can be read: SchemaChanger's part in filling it.
-//
-//   filling: copies are made of all rows that fit, and entries of new indexes; nobody is refused for a row that does not. Then new
-//            tables get their rows
-//   proving: whoever writes has to fit both schemas, and every row is looked at again
-//
-// The second look makes good what the first may have missed. Where it finds a row that does not fit, it goes back to filling.
-#include <algorithm>
-#include <memory>
-#include <string>
-#include <utility>
+#include "sql/catalog/migration_fill.hpp"
 
-#include "sql/catalog/schema_change.hpp"
+#include <algorithm>
+#include <optional>
+#include <string>
+
+#include "sql/catalog/index_states.hpp"
 #include "sql/change/fit_rows.hpp"
 #include "sql/schema/sides.hpp"
 
@@ -24,11 +18,10 @@ std::unexpected<Error> overtaken(const MigrationAttempt& attempt) {
 
 }  // namespace
 
-/// Goes on where a gateway that is gone has left off.
-Result<void> SchemaChanger::fill_migration(const MigrationAttempt& attempt) {
+Result<void> MigrationFiller::fill_migration(const MigrationAttempt& attempt) {
   for (;;) {
     Schema schema = *gateway_.schema();
-    const auto found = find(schema, attempt);
+    const auto found = find_migration(schema, attempt);
     if (!found) return std::unexpected(found.error());
     const OpenMigration* const open = *found;
     if (open->step == MigrationStep::undoing)
@@ -53,15 +46,16 @@ Result<void> SchemaChanger::fill_migration(const MigrationAttempt& attempt) {
       if (auto proved = prove(attempt); !proved) return proved;
       continue;
     }
-    if (find(schema, *next)->state == IndexState::delete_only) {
-      if (auto done = step(*next, IndexState::delete_only, IndexState::write_only); !done) return std::unexpected(done.error());
+    if (find_index(schema, *next)->state == IndexState::delete_only) {
+      if (auto done = step_index(publisher_, *next, IndexState::delete_only, IndexState::write_only); !done)
+        return std::unexpected(done.error());
     }
-    if (auto filled = fill(*next); !filled) return filled;
+    if (auto filled = builder_.fill(*next); !filled) return filled;
   }
 }
 
-Result<void> SchemaChanger::set_copy(const MigrationAttempt& attempt, uint64_t table, IndexState from, IndexState to) {
-  return publish(attempt, [&](const Schema&, Schema& after, Beside&) -> Result<bool> {
+Result<void> MigrationFiller::set_copy(const MigrationAttempt& attempt, uint64_t table, IndexState from, IndexState to) {
+  return steps_.publish(attempt, [&](const Schema&, Schema& after, BesideSchema&) -> Result<bool> {
     OpenMigration* const open = &after.open.front();
     const auto passage = std::ranges::find(open->passages, table, &Passage::table);
     if (passage->copy != from) return false;
@@ -73,16 +67,16 @@ Result<void> SchemaChanger::set_copy(const MigrationAttempt& attempt, uint64_t t
 }
 
 /// The guard's last word counts: what was filled while nobody kept it up is filled again.
-Result<void> SchemaChanger::fill_copy(const MigrationAttempt& attempt, uint64_t id) {
+Result<void> MigrationFiller::fill_copy(const MigrationAttempt& attempt, uint64_t id) {
   if (auto done = look_at_rows(attempt, id); !done) return done;
   return set_copy(attempt, id, IndexState::write_only, IndexState::public_);
 }
 
 /// Of one table: gives every row its counterpart, or looks whether it fits as it is.
-Result<void> SchemaChanger::look_at_rows(const MigrationAttempt& attempt, uint64_t id) {
+Result<void> MigrationFiller::look_at_rows(const MigrationAttempt& attempt, uint64_t id) {
   const auto settled = drafts_.settled();  // SC1: whoever writes keeps it up by now
   if (!settled) return std::unexpected(settled.error());
-  const auto found = find(settled->schema, attempt);
+  const auto found = find_migration(settled->schema, attempt);
   if (!found) return std::unexpected(found.error());
   const OpenMigration* const open = *found;
   uint64_t checked = settled->schema.version;
@@ -92,7 +86,7 @@ Result<void> SchemaChanger::look_at_rows(const MigrationAttempt& attempt, uint64
     if (auto held = gateway_.ensure_lease(); !held) return held;
     const auto latest = gateway_.schema();
     if (latest->version == checked) return goes_on(*latest);
-    const auto now = find(*latest, attempt);
+    const auto now = find_migration(*latest, attempt);
     if (!now) return std::unexpected(now.error());
     if (auto may = goes_on(*latest); !may) return may;
     const auto still = std::ranges::find((*now)->passages, id, &Passage::table);
@@ -107,16 +101,16 @@ Result<void> SchemaChanger::look_at_rows(const MigrationAttempt& attempt, uint64
   const Table& after = sides.after->tables.at(id);
   const Table& table = is_new ? after : sides.before->tables.at(id);
   const bool copies = after.rows != table.rows;
-  const auto watch = watched((passage.copy == IndexState::public_ ? "check " : "copy ") + table.name, table, 1, guard,
-                             copies ? &after : nullptr);
+  const auto watch = watches_.watched((passage.copy == IndexState::public_ ? "check " : "copy ") + table.name, table, 1, guard,
+                                      copies ? &after : nullptr);
   return watch
              ? fit_rows(kv_, sides, passage, seeded, row_ids_.numbering(id, after.autoincrement), options_.backfill_rows, *watch)
              : std::unexpected(watch.error());
 }
 
-Result<void> SchemaChanger::look_at_all(const MigrationAttempt& attempt) {
+Result<void> MigrationFiller::look_at_all(const MigrationAttempt& attempt) {
   const auto schema = gateway_.schema();
-  const auto open = find(*schema, attempt);
+  const auto open = find_migration(*schema, attempt);
   if (!open) return std::unexpected(open.error());
   for (const Passage& passage : (*open)->passages) {
     if (!passage.tighter && !passage.refers) continue;
@@ -126,20 +120,20 @@ Result<void> SchemaChanger::look_at_all(const MigrationAttempt& attempt) {
 }
 
 /// Takes one step: from filling to proving, or from there to proven.
-Result<void> SchemaChanger::prove(const MigrationAttempt& attempt) {
+Result<void> MigrationFiller::prove(const MigrationAttempt& attempt) {
   const auto schema = gateway_.schema();
-  const auto open = find(*schema, attempt);
+  const auto open = find_migration(*schema, attempt);
   if (!open) return std::unexpected(open.error());
   using enum MigrationStep;
   if ((*open)->step == filling) {
     if (auto fit = look_at_all(attempt); !fit) return fit;
-    return set_step(attempt, {filling}, proving);
+    return steps_.set_step(attempt, {filling}, proving);
   }
   if (auto fit = look_at_all(attempt); !fit) {
-    if (fit.error().code == Code::failed) (void)set_step(attempt, {proving}, filling);
+    if (fit.error().code == Code::failed) (void)steps_.set_step(attempt, {proving}, filling);
     return fit;
   }
-  return publish(attempt, [&](const Schema&, Schema& after, Beside&) -> Result<bool> {
+  return steps_.publish(attempt, [&](const Schema&, Schema& after, BesideSchema&) -> Result<bool> {
     OpenMigration& now = after.open.front();
     if (now.proven) return false;
     // Each step gives the tables a new version. The proof counts only if writers had to fit all the time.

@@ -1,7 +1,9 @@
-// Two schemas over the same rows, from the first step to the last: SchemaChanger's part in migrations.
-#include <algorithm>
+#include "sql/catalog/migration_steps.hpp"
 
-#include "sql/catalog/schema_change.hpp"
+#include <algorithm>
+#include <utility>
+
+#include "sql/catalog/change_checks.hpp"
 #include "sql/numbering/given_numbers.hpp"
 #include "sql/row/spans.hpp"
 #include "sql/schema/foreign_key.hpp"
@@ -67,9 +69,7 @@ void note_new_keys(const Schema& before, OpenMigration& open) {
   }
 }
 
-}  // namespace
-
-Result<OpenMigration> SchemaChanger::opened(const MigrationOrder& order, Schema& after) {
+Result<OpenMigration> migration_of(const MigrationOrder& order, Schema& after) {
   auto next = order.next(after);
   if (!next) return std::unexpected(next.error());
   OpenMigration open{.name = order.name,
@@ -95,7 +95,9 @@ Result<OpenMigration> SchemaChanger::opened(const MigrationOrder& order, Schema&
   return open;
 }
 
-Result<const OpenMigration*> SchemaChanger::find(const Schema& schema, const MigrationAttempt& attempt) {
+}  // namespace
+
+Result<const OpenMigration*> find_migration(const Schema& schema, const MigrationAttempt& attempt) {
   if (auto current = attempt.check(); !current) return std::unexpected(current.error());
   const OpenMigration* const open = schema.find_open(attempt.name);
   if (open == nullptr) return not_open(attempt.name);
@@ -103,17 +105,16 @@ Result<const OpenMigration*> SchemaChanger::find(const Schema& schema, const Mig
 }
 
 /// An abort after the check changes the schema's version, so the write fails and the check is repeated.
-Result<void> SchemaChanger::publish(const MigrationAttempt& attempt, const EditSchema& edit) {
-  return publish([&](const Schema& before, Schema& after, Beside& beside) -> Result<bool> {
-    const auto open = find(before, attempt);
+Result<void> MigrationSteps::publish(const MigrationAttempt& attempt, const SchemaPublisher::EditSchema& edit) {
+  return publisher_.publish([&](const Schema& before, Schema& after, BesideSchema& beside) -> Result<bool> {
+    const auto open = find_migration(before, attempt);
     return open ? edit(before, after, beside) : std::unexpected(open.error());
   });
 }
 
-Result<void> SchemaChanger::open_migration(const MigrationOrder& order) {
-  const Turn turn{changing_, options_};
+Result<void> MigrationSteps::open_migration(const MigrationOrder& order) {
   if (auto held = gateway_.ensure_lease(); !held) return held;
-  const auto published = publish([&](const Schema& before, Schema& after, Beside& beside) -> Result<bool> {
+  return publisher_.publish([&](const Schema& before, Schema& after, BesideSchema& beside) -> Result<bool> {
     if (!order.next) return false;
     if (before.find_open(order.name) != nullptr) {
       const auto joined = order.join ? order.join() : Result<void>{};
@@ -121,36 +122,33 @@ Result<void> SchemaChanger::open_migration(const MigrationOrder& order) {
     }
     if (!before.open.empty())
       return fail(Code::try_again, "migration " + before.open.front().name + " is open", "finish it, or abort it, first");
-    auto open = opened(order, after);
+    auto open = migration_of(order, after);
     if (!open) return std::unexpected(open.error());
     if (auto free = none_is_moving(before, after); !free) return std::unexpected(free.error());
     after.open = {*std::move(open)};
     beside.also.ops = order.record;
     return true;
   });
-  return published ? fill_migration({order.name, order.fence}) : published;
 }
 
 /// Who is filling it hears of that within a moment, and what he has filled counts for nothing.
-Result<void> SchemaChanger::pause_migration(const MigrationAttempt& attempt, bool paused) {
-  const Turn turn{changing_, options_};
-  return publish(attempt, [&](const Schema&, Schema& after, Beside&) -> Result<bool> {
+Result<void> MigrationSteps::pause_migration(const MigrationAttempt& attempt, bool paused) {
+  return publish(attempt, [&](const Schema&, Schema& after, BesideSchema&) -> Result<bool> {
     OpenMigration* const open = &after.open.front();
     return std::exchange(open->paused, paused) != paused;
   });
 }
 
-Result<void> SchemaChanger::forget_seeds(const MigrationAttempt& attempt) {
-  const Turn turn{changing_, options_};
-  return publish(attempt, [&](const Schema&, Schema& after, Beside&) -> Result<bool> {
+Result<void> MigrationSteps::forget_seeds(const MigrationAttempt& attempt) {
+  return publish(attempt, [&](const Schema&, Schema& after, BesideSchema&) -> Result<bool> {
     OpenMigration* const open = &after.open.front();
     return !std::exchange(open->seeds, {}).empty();
   });
 }
 
-Result<void> SchemaChanger::serve_migration(const MigrationAttempt& attempt, const std::vector<std::string>& gateways, bool all) {
-  const Turn turn{changing_, options_};
-  return publish(attempt, [&](const Schema&, Schema& after, Beside&) -> Result<bool> {
+Result<void> MigrationSteps::serve_migration(const MigrationAttempt& attempt, const std::vector<std::string>& gateways,
+                                             bool all) {
+  return publish(attempt, [&](const Schema&, Schema& after, BesideSchema&) -> Result<bool> {
     OpenMigration* const open = &after.open.front();
     for (const Table& table : open->next.tables)
       if (std::ranges::any_of(table.indexes, [](const Index& index) { return index.state != IndexState::public_; }))
@@ -172,9 +170,9 @@ Result<void> SchemaChanger::serve_migration(const MigrationAttempt& attempt, con
 }
 
 /// Whoever writes has something else to do from then on: transactions that have written a table before do not commit after.
-Result<void> SchemaChanger::set_step(const MigrationAttempt& attempt, std::initializer_list<MigrationStep> from,
-                                     MigrationStep to) {
-  return publish(attempt, [&](const Schema&, Schema& after, Beside&) -> Result<bool> {
+Result<void> MigrationSteps::set_step(const MigrationAttempt& attempt, std::initializer_list<MigrationStep> from,
+                                      MigrationStep to) {
+  return publish(attempt, [&](const Schema&, Schema& after, BesideSchema&) -> Result<bool> {
     OpenMigration* const open = &after.open.front();
     if (open->step == to) return false;
     if (std::ranges::count(from, open->step) == 0)
@@ -190,10 +188,9 @@ Result<void> SchemaChanger::set_step(const MigrationAttempt& attempt, std::initi
 }
 
 /// Nobody reads the old schema any more before nobody adds to what it has of its own, and that before anybody lets go of it.
-Result<void> SchemaChanger::finish_migration(const MigrationAttempt& attempt, const std::vector<env::MetaOp>& record) {
-  const Turn turn{changing_, options_};
+Result<void> MigrationSteps::finish_migration(const MigrationAttempt& attempt, const std::vector<env::MetaOp>& record) {
   using enum MigrationStep;
-  auto closed = publish(attempt, [&](const Schema&, Schema& after, Beside&) -> Result<bool> {
+  auto closed = publish(attempt, [&](const Schema&, Schema& after, BesideSchema&) -> Result<bool> {
     OpenMigration* const open = &after.open.front();
     if (open->step == undoing) return fail(Code::try_again, "migration " + open->name + " is being aborted", "abort it again");
     if (open->step == filling || open->step == proving)
@@ -203,7 +200,7 @@ Result<void> SchemaChanger::finish_migration(const MigrationAttempt& attempt, co
   if (!closed) return closed;
   if (auto left = set_step(attempt, {closing}, leaving); !left) return left;
   std::vector<uint64_t> gone;
-  auto finished = publish(attempt, [&](const Schema& before, Schema& after, Beside& beside) -> Result<bool> {
+  auto finished = publish(attempt, [&](const Schema& before, Schema& after, BesideSchema& beside) -> Result<bool> {
     OpenMigration* const open = &after.open.front();
     gone = open->next.gone;
     const std::vector<Table> changed = open->next.tables;
@@ -218,14 +215,13 @@ Result<void> SchemaChanger::finish_migration(const MigrationAttempt& attempt, co
     row_ids_.forget(id);
     if (auto forgot = gateway_.store().forget_row_ids(id); !forgot) return forgot;
   }
-  return forget_bridges();
+  return publisher_.forget_bridges();
 }
 
 /// The same the other way. The old schema is as it was, but for ids that the new one has used: they never return.
-Result<void> SchemaChanger::abort_migration(const MigrationAttempt& attempt, const std::vector<env::MetaOp>& record) {
-  const Turn turn{changing_, options_};
+Result<void> MigrationSteps::abort_migration(const MigrationAttempt& attempt, const std::vector<env::MetaOp>& record) {
   using enum MigrationStep;
-  auto closed = publish(attempt, [&](const Schema&, Schema& after, Beside&) -> Result<bool> {
+  auto closed = publish(attempt, [&](const Schema&, Schema& after, BesideSchema&) -> Result<bool> {
     OpenMigration* const open = &after.open.front();
     if (open->step == leaving)
       return fail(Code::refused, "migration " + open->name + " is all but done", "finish it, and revert it then");
@@ -233,7 +229,7 @@ Result<void> SchemaChanger::abort_migration(const MigrationAttempt& attempt, con
   });
   if (!closed) return closed;
   if (auto left = set_step(attempt, {filling, proving}, undoing); !left) return left;
-  return publish(attempt, [&](const Schema& before, Schema& after, Beside& beside) -> Result<bool> {
+  return publish(attempt, [&](const Schema& before, Schema& after, BesideSchema& beside) -> Result<bool> {
     OpenMigration* const open = &after.open.front();
     for (const Table& table : open->next.tables) {
       if (!after.tables.contains(table.id)) continue;

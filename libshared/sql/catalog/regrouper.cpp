@@ -222,7 +222,7 @@ class Regrouping {
       return now->tables.contains(table.id) && now->tables.at(table.id).version == table.version ? Result<void>{} : contested();
     };
     const auto watch =
-        context_.changer.resumed("move of " + table.name, table, 1, guard, table.second.front().rows, table.version);
+        context_.changer.watches().resumed("move of " + table.name, table, 1, guard, table.second.front().rows, table.version);
     const auto filled =
         watch ? backfill_second(context_.kv, settled_, table, context_.backfill_rows, *watch) : std::unexpected(watch.error());
     const auto now = context_.gateway.schema();
