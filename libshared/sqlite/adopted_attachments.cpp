@@ -123,7 +123,7 @@ sql::SqlResult<void> AdoptedAttachments::attach(Connection& connection, const st
   {
     const ReentrancyGuard outside{false};
     sqlite3* db = nullptr;
-    const int access = connection.attaches_read_only ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE;
+    const int access = connection.settings.attaches_read_only ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE;
     const int code = call::sqlite3_open_v2(file.c_str(), &db, access | SQLITE_OPEN_URI, nullptr);
     made = {decltype(made.handle){db}, Connection::find(db)};
     if (code != SQLITE_OK) return last_error_of(db);
@@ -159,9 +159,11 @@ sql::SqlResult<sql::StatementResult> AdoptedAttachments::attach_or_detach(const 
 
 sql::SqlResult<void> AdoptedAttachments::join(Connection& connection, Connection& attachment) {
   if (connection.local) connection.local->take_settings();
-  attachment.patience = connection.patience;
-  if (connection.query_only != attachment.query_only)
-    if (auto set = run_attached(attachment, connection.query_only ? "PRAGMA query_only = ON" : "PRAGMA query_only = OFF"); !set)
+  attachment.settings.patience = connection.settings.patience;
+  if (connection.settings.query_only != attachment.settings.query_only)
+    if (auto set =
+            run_attached(attachment, connection.settings.query_only ? "PRAGMA query_only = ON" : "PRAGMA query_only = OFF");
+        !set)
       return set;
   if (attachment.in_transaction()) return {};
   Answer keys;
@@ -220,11 +222,12 @@ sql::SqlResult<void> AdoptedAttachments::route(Statement& statement, const sql::
     Connection* const attachment = connection.beside.adopted().find(database);
     if (attachment == nullptr) return std::unexpected(to_error({SQLITE_ERROR, "unknown database " + database}));
     if (const auto joined = join(connection, *attachment); !joined) return std::unexpected(joined.error());
-    const int64_t before = attachment->total_changes();
-    attachment->set_last_insert_rowid(connection.last_insert_rowid());
+    const int64_t before = attachment->counts.total_changes();
+    attachment->counts.set_last_insert_rowid(connection.counts.last_insert_rowid());
     const auto ran = AttachedStatement{*attachment, text}.run(self.arguments, answer);
-    if (changes_rows(self.about.kind)) connection.count_attached(attachment->changes(), attachment->total_changes() - before);
-    connection.set_last_insert_rowid(attachment->last_insert_rowid());
+    if (changes_rows(self.about.kind))
+      connection.counts.count_attached(attachment->counts.changes(), attachment->counts.total_changes() - before);
+    connection.counts.set_last_insert_rowid(attachment->counts.last_insert_rowid());
     if (connection.in_transaction() && !attachment->in_transaction())
       connection.open_changes.roll_back();  // ON CONFLICT ROLLBACK
     if (may_write(self.about.kind) && !changes_rows(self.about.kind)) connection.beside.look_again();
@@ -247,7 +250,7 @@ void resolve_attachment(sqlite3*& db, const char*& database) {
   Connection* const connection = database != nullptr ? Connection::find_any(db) : nullptr;
   Connection* const attachment = connection != nullptr ? connection->beside.adopted().find(database) : nullptr;
   if (attachment == nullptr) return;
-  attachment->patience = connection->patience;
+  attachment->settings.patience = connection->settings.patience;
   db = attachment->outer();
   database = "main";
 }

@@ -104,7 +104,7 @@ int filter(sqlite3_vtab_cursor* where, int, const char*, int, sqlite3_value** va
   connection.open_queries.end(cursor.answer);
   cursor.answer.clear();
   cursor.row = 0;
-  Statement* const statement = connection.find(sqlite3_value_int64(values[0]));
+  Statement* const statement = connection.statements().find(sqlite3_value_int64(values[0]));
   if (statement == nullptr) return tell(where->pVtab, {SQLITE_MISUSE, "this table is the library's own"});
   if (const auto denied = judge_again(*statement)) return tell(where->pVtab, *denied);
   if (statement->ignored) return SQLITE_OK;
@@ -169,7 +169,7 @@ constexpr sqlite3_module narrow_module = module_of<narrow>(), wide_module = modu
 /// ddb_arguments(statement, from, values...): what the program has bound, from that position on.
 void take_arguments(sqlite3_context* context, int count, sqlite3_value** values) {
   const auto* const connection = static_cast<Connection*>(own.sqlite3_user_data(context));
-  Statement* const statement = connection->find(sqlite3_value_int64(values[0]));
+  Statement* const statement = connection->statements().find(sqlite3_value_int64(values[0]));
   const auto from = static_cast<size_t>(sqlite3_value_int64(values[1]));
   if (statement == nullptr || from + static_cast<size_t>(count - 2) > statement->arguments.size())
     return sqlite3_result_error(context, "this function is the library's own", -1);

@@ -390,13 +390,13 @@ int AttachedDatabases::step(Connection& connection, sqlite3_stmt* stmt) {
   join(connection);
   if (!shown_.empty() && ::sqlite3_stmt_busy(stmt) == 0) keep_up(connection);
   const int64_t before = own.sqlite3_total_changes64(outer);
-  own.sqlite3_set_last_insert_rowid(outer, connection.last_insert_rowid());
-  const bool refuses = writes && connection.query_only && ::sqlite3_stmt_busy(stmt) == 0;
+  own.sqlite3_set_last_insert_rowid(outer, connection.counts.last_insert_rowid());
+  const bool refuses = writes && connection.settings.query_only && ::sqlite3_stmt_busy(stmt) == 0;
   const int code = refuses ? step_query_only(outer, stmt) : own.sqlite3_step(stmt);
-  connection.set_last_insert_rowid(own.sqlite3_last_insert_rowid(outer));
+  connection.counts.set_last_insert_rowid(own.sqlite3_last_insert_rowid(outer));
   const int64_t total = own.sqlite3_total_changes64(outer) - before;
   if (total > 0 || (code == SQLITE_DONE && changes_rows(sql::parse_statement(own.sqlite3_sql(stmt)).head.kind)))
-    connection.count_attached(own.sqlite3_changes64(outer), total);
+    connection.counts.count_attached(own.sqlite3_changes64(outer), total);
   if (writes && code == SQLITE_INTERRUPT) connection.open_changes.roll_back();
   return code;
 }

@@ -52,14 +52,14 @@ Trouble look(Blob& blob, int64_t row) {
   if (value.index() < std::size(kinds)) return {SQLITE_ERROR, std::string{"cannot open value of type "} + kinds[value.index()]};
   blob.row = row;
   blob.value = value;
-  blob.changes = blob.connection.total_changes();
+  blob.changes = blob.connection.counts.total_changes();
   blob.expired = false;
   return {};
 }
 
 /// Any other change of the row ends the handle, as in SQLite.
 bool is_valid(Blob& blob) {
-  if (blob.expired || blob.changes == blob.connection.total_changes()) return !blob.expired;
+  if (blob.expired || blob.changes == blob.connection.counts.total_changes()) return !blob.expired;
   const sql::Value before = blob.value;
   blob.expired = look(blob, blob.row).code != SQLITE_OK || blob.value != before;
   return !blob.expired;
@@ -80,7 +80,7 @@ int sqlite3_blob_open(sqlite3* db, const char* schema, const char* table, const 
   resolve_attachment(db, schema);
   auto* const connection = Connection::find(db);
   if (connection == nullptr) return own.sqlite3_blob_open(db, schema, table, column, rowid, flags, blob);
-  if (flags != 0 && (connection->query_only || (connection->read_only && is_main(schema)))) {
+  if (flags != 0 && (connection->settings.query_only || (connection->settings.read_only && is_main(schema)))) {
     *blob = nullptr;
     return set_error(db, read_only_trouble());
   }
@@ -147,7 +147,7 @@ int sqlite3_blob_write(sqlite3_blob* handle, const void* from, int bytes, int of
   changed.replace(static_cast<size_t>(offset), static_cast<size_t>(bytes), static_cast<const char*>(from),
                   static_cast<size_t>(bytes));
   sql::Value value = with_bytes(blob->value, std::move(changed));
-  const KeepsCounts counts{blob->connection};
+  const KeepsCounts counts{blob->connection.counts};
   Answer answer;
   // The whole value is written, so it must still be the one that was read: another connection may have changed it.
   const sql::Parameter parameters[] = {{"", value}, {"", blob->row}, {"", blob->value}};

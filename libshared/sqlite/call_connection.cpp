@@ -32,7 +32,7 @@ int sqlite3_changes(sqlite3* db) {
 sqlite3_int64 sqlite3_changes64(sqlite3* db) {
   const auto* const connection = Connection::find_any(db);
   if (connection == nullptr) return own.sqlite3_changes64(db);
-  return connection->local ? connection->local->changes() : connection->changes();
+  return connection->local ? connection->local->changes() : connection->counts.changes();
 }
 
 int sqlite3_total_changes(sqlite3* db) {
@@ -43,15 +43,15 @@ int sqlite3_total_changes(sqlite3* db) {
 sqlite3_int64 sqlite3_total_changes64(sqlite3* db) {
   const auto* const connection = Connection::find_any(db);
   if (connection == nullptr) return own.sqlite3_total_changes64(db);
-  return connection->total_changes() + (connection->local ? own.sqlite3_total_changes64(db) : 0);
+  return connection->counts.total_changes() + (connection->local ? own.sqlite3_total_changes64(db) : 0);
 }
 
 sqlite3_int64 sqlite3_last_insert_rowid(sqlite3* db) {
   const auto* const connection = Connection::find(db);
-  return connection != nullptr ? connection->last_insert_rowid() : own.sqlite3_last_insert_rowid(db);
+  return connection != nullptr ? connection->counts.last_insert_rowid() : own.sqlite3_last_insert_rowid(db);
 }
 void sqlite3_set_last_insert_rowid(sqlite3* db, sqlite3_int64 rowid) {
-  if (auto* const connection = Connection::find(db); connection != nullptr) connection->set_last_insert_rowid(rowid);
+  if (auto* const connection = Connection::find(db); connection != nullptr) connection->counts.set_last_insert_rowid(rowid);
   else own.sqlite3_set_last_insert_rowid(db, rowid);
 }
 
@@ -100,7 +100,7 @@ void sqlite3_interrupt(sqlite3* db) {
 int sqlite3_busy_timeout(sqlite3* db, int ms) {
   if (auto* const connection = Connection::find(db); connection != nullptr) {
     const Guard guard{db};
-    connection->patience = {.timeout_ms = std::max(ms, 0)};
+    connection->settings.patience = {.timeout_ms = std::max(ms, 0)};
   }
   const ReentrancyGuard inside;  // SQLite sets a busy handler of its own
   return own.sqlite3_busy_timeout(db, ms);
@@ -108,7 +108,7 @@ int sqlite3_busy_timeout(sqlite3* db, int ms) {
 int sqlite3_busy_handler(sqlite3* db, int (*handler)(void*, int), void* app) {
   if (auto* const connection = Connection::find(db); connection != nullptr) {
     const Guard guard{db};
-    connection->patience = {.handler = handler, .app = app};
+    connection->settings.patience = {.handler = handler, .app = app};
   }
   return own.sqlite3_busy_handler(db, handler, app);
 }
@@ -121,7 +121,8 @@ const char* sqlite3_db_filename(sqlite3* db, const char* schema) {
 int sqlite3_db_readonly(sqlite3* db, const char* schema) {
   resolve_attachment(db, schema);
   const auto* const connection = Connection::find(db);
-  return connection != nullptr && is_main(schema) ? static_cast<int>(connection->read_only) : own.sqlite3_db_readonly(db, schema);
+  return connection != nullptr && is_main(schema) ? static_cast<int>(connection->settings.read_only)
+                                                  : own.sqlite3_db_readonly(db, schema);
 }
 
 int sqlite3_table_column_metadata(sqlite3* db, const char* schema, const char* table, const char* column, const char** type,
@@ -148,16 +149,16 @@ int sqlite3_limit(sqlite3* db, int id, int value) {
     constexpr int longest = 1'000'000'000;  // SQLite's default
     const Guard guard{db};
     const int before = own.sqlite3_limit(db, id, value);
-    if (value >= longest) connection->limits.erase(id);
-    else if (value >= 0) connection->limits[id] = own.sqlite3_limit(db, id, -1);
+    if (value >= longest) connection->settings.limits.erase(id);
+    else if (value >= 0) connection->settings.limits[id] = own.sqlite3_limit(db, id, -1);
     return before;
   }
   const int most = own.sqlite3_limit(db, id, -1);
   const Guard guard{db};
-  const auto set = connection->limits.find(id);
-  const int before = set == connection->limits.end() ? most : set->second;
-  if (value >= most) connection->limits.erase(id);
-  else if (value >= 0) connection->limits[id] = value;
+  const auto set = connection->settings.limits.find(id);
+  const int before = set == connection->settings.limits.end() ? most : set->second;
+  if (value >= most) connection->settings.limits.erase(id);
+  else if (value >= 0) connection->settings.limits[id] = value;
   return before;
 }
 

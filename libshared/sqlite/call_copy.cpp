@@ -50,7 +50,7 @@ sqlite3_backup* sqlite3_backup_init(sqlite3* to, const char* to_name, sqlite3* f
     from_name = "main";
   }
   if (target == nullptr) return own.sqlite3_backup_init(to, to_name, from, from_name);
-  auto arrival = std::make_unique<Arrival>(Arrival{*target, memory(target->read_only)});
+  auto arrival = std::make_unique<Arrival>(Arrival{*target, memory(target->settings.read_only)});
   sqlite3_backup* const backup = own.sqlite3_backup_init(arrival->copy.get(), "main", from, from_name);
   if (backup == nullptr) return no({SQLITE_ERROR, sqlite3_errmsg(arrival->copy.get())});
   arrivals().add(backup, arrival.release());

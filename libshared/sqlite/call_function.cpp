@@ -42,18 +42,18 @@ void call_program(sqlite3_context* context, Body body) {
   const auto& function = *static_cast<const Function*>(own.sqlite3_user_data(context));
   Connection& connection = function.connection;
   // The session does without that pass then, so the program's function is called once for a row.
-  if (connection.is_dry_pass) return sql::set_error(context, sql::end_of_dry_pass());
+  if (connection.functions.is_dry_pass) return sql::set_error(context, sql::end_of_dry_pass());
   {
     const LoopUnlock others{connection.home().loop_lock()};
     const Running now{context, function, running};
     running = &now;
-    ++connection.functions_running;
+    ++connection.functions.running;
     body(function);
-    --connection.functions_running;
+    --connection.functions.running;
     running = now.before;
   }
   connection.pass_interrupt();
-  if (connection.failed_within) sql::set_error(context, sql::from_sql_error(*connection.failed_within));
+  if (connection.functions.failed_within) sql::set_error(context, sql::from_sql_error(*connection.functions.failed_within));
 }
 
 void call_function(sqlite3_context* context, int count, sqlite3_value** values) {
@@ -111,7 +111,7 @@ int on_inner(Connection& connection, Body body) {
 int add(Connection& connection, const char* name, int arguments, int encoding, const Function& function) {
   connection.mirror().forget();
   const std::string own_name = name != nullptr ? name : "";
-  connection.function_names.insert(sql::to_lower(own_name));
+  connection.functions.names.insert(sql::to_lower(own_name));
   sql::report::declare_replaced(own_name);
   if ((encoding & SQLITE_DETERMINISTIC) == 0) sql::declare_volatile(own_name);
   connection.beside.adopted().share(sql::to_lower(own_name) + "/" + std::to_string(arguments), [=](sqlite3* db) {
@@ -178,7 +178,7 @@ void* sqlite3_user_data(sqlite3_context* context) {
 
 /// The session's errors have no room for it.
 void sqlite3_result_error_code(sqlite3_context* context, int code) {
-  if (running != nullptr && running->context == context) running->function.connection.function_code = code;
+  if (running != nullptr && running->context == context) running->function.connection.functions.error_code = code;
   own.sqlite3_result_error_code(context, code);
 }
 
@@ -270,7 +270,7 @@ int sqlite3_create_module_v2(sqlite3* db, const char* name, const sqlite3_module
     return own.sqlite3_create_module_v2(db, name, module, app, destroy);
   }
   const Guard guard{db};
-  connection->function_names.insert(sql::to_lower(name));
+  connection->functions.names.insert(sql::to_lower(name));
   connection->modules.add(db, name, module, app, destroy);
   own.sqlite3_create_module_v2(db, name, module, app, nullptr);  // for tables in temp and attached databases
   return on_inner(*connection, [&](sqlite3* inner) { return own.sqlite3_create_module_v2(inner, name, module, app, nullptr); });

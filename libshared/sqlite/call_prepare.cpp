@@ -78,7 +78,7 @@ int sqlite3_finalize(sqlite3_stmt* stmt) {
   }
   const int ended = statement->writes && ::sqlite3_stmt_busy(stmt) != 0 ? call::sqlite3_reset(stmt) : SQLITE_OK;
   // A connection that was closed before ends with its last statement.
-  auto forgotten = connection.remove(stmt);
+  auto forgotten = connection.statements().remove(stmt);
   const int code = own.sqlite3_finalize(stmt);
   return ended != SQLITE_OK ? ended : code;
 }

@@ -4,11 +4,11 @@
 #include <ranges>
 
 #include "base/cause.hpp"
-#include "sql/numbering/database_numbers.hpp"
 #include "sql/read/list_table.hpp"
 #include "sql/row/query.hpp"
 #include "sqlite/answer_table.hpp"
 #include "sqlite/calls.hpp"
+#include "sqlite/compound_statement.hpp"
 #include "sqlite/directory_server.hpp"
 #include "sqlite/enrolment.hpp"
 #include "sqlite/listed_schema.hpp"
@@ -22,10 +22,6 @@ namespace {
 /// Never destroyed: programs close databases while they end.
 Handles<sqlite3, Connection>& connections() {
   static auto* const all = new Handles<sqlite3, Connection>;
-  return *all;
-}
-Handles<sqlite3_stmt, Statement>& statements() {
-  static auto* const all = new Handles<sqlite3_stmt, Statement>;
   return *all;
 }
 
@@ -48,27 +44,12 @@ bool is_temporary_primary_key(sqlite3* inner, const ErrorFacts& key) {
 
 }  // namespace
 
-bool changes_rows(sql::StatementKind kind) {
-  using enum sql::StatementKind;
-  return kind == insert || kind == update || kind == erase;
-}
-
-bool may_write(sql::StatementKind kind) {
-  using enum sql::StatementKind;
-  return changes_rows(kind) || kind == create || kind == drop || kind == alter;
-}
-
-bool may_write(const sql::Head& head) {
-  return may_write(head.kind) ||
-         (head.kind == sql::StatementKind::pragma && head.pragma.assigns && sql::DatabaseNumbers::has(head.pragma));
-}
-
 void hold_handles() {
   connections().hold();
-  statements().hold();
+  StatementTable::hold_handles();
 }
 void release_handles() {
-  statements().release();
+  StatementTable::release_handles();
   connections().release();
 }
 
@@ -100,44 +81,19 @@ Connection* Connection::make_local(sqlite3* outer) {
   std::unique_ptr<Connection> made{new Connection{"", outer}};
   Connection* const connection = made.get();
   made->local.emplace(*made);
-  made->unopened_ = "the main database is not adopted";
-  made->attaches_read_only = own.sqlite3_db_readonly(outer, "main") == 1;
+  made->seat_.set_unopened("the main database is not adopted");
+  made->settings.attaches_read_only = own.sqlite3_db_readonly(outer, "main") == 1;
   add_raise(outer);
   has_local_connections = true;
   connections().add(outer, connection);
   return add_answer_table(outer, std::move(made)) == SQLITE_OK ? connection : nullptr;
 }
 
-Statement* Connection::find(sqlite3_stmt* stmt) { return ReentrancyGuard::now ? nullptr : statements().find(stmt); }
-
-Statement* Connection::find(int64_t number) const {
-  const std::lock_guard lock{mutex_};
-  const auto found = statements_.find(number);
-  return found == statements_.end() ? nullptr : found->second.get();
-}
-
-void Connection::add(sqlite3_stmt* stmt, std::unique_ptr<Statement> statement) {
-  statements().add(stmt, statement.get());
-  const std::lock_guard lock{mutex_};
-  statements_[statement->number] = std::move(statement);
-}
-
-std::unique_ptr<Statement> Connection::remove(sqlite3_stmt* stmt) {
-  const Statement* const statement = statements().find(stmt);
-  if (statement == nullptr) return nullptr;
-  statements().remove(stmt);
-  const std::lock_guard lock{mutex_};
-  const auto found = statements_.find(statement->number);
-  auto forgotten = std::move(found->second);
-  statements_.erase(found);
-  return forgotten;
-}
-
 Result<std::shared_ptr<const sql::Schema>> Connection::schema() {
   Result<std::shared_ptr<const sql::Schema>> now;
   const auto asked = with_inner([&](sqlite3*) {
-    if (busy_) now = seat_.session->present_schema();
-    else now = seat_.session->schema();
+    if (seat_.is_busy()) now = seat_.session().present_schema();
+    else now = seat_.session().schema();
   });
   return asked ? now : std::unexpected(asked.error());
 }
@@ -145,8 +101,8 @@ Result<std::shared_ptr<const sql::Schema>> Connection::schema() {
 std::shared_ptr<const sql::Schema> Connection::schema_for(std::string_view sql) {
   std::shared_ptr<const sql::Schema> known;
   (void)with_inner([&](sqlite3*) {
-    if (!busy_) (void)seat_.session->look_for(sql);  // the statement itself will meet the error
-    known = seat_.session->present_schema();
+    if (!seat_.is_busy()) (void)seat_.session().look_for(sql);  // the statement itself will meet the error
+    known = seat_.session().present_schema();
   });
   return known;
 }
@@ -183,34 +139,26 @@ void Connection::expire_verdicts() {
 
 Result<int64_t> Connection::data_version() {
   Result<int64_t> version;
-  const auto asked = with_inner([&](sqlite3*) { version = look_at_data(); });
+  const auto asked = with_inner([&](sqlite3*) { version = commits_.data_version(); });
   return asked ? version : std::unexpected(asked.error());
 }
 
 bool Connection::lock_exclusively(std::optional<bool> wanted) {
   bool is_exclusive = false;
   (void)with_inner([&](sqlite3*) {
-    if (wanted) write_lock_->set_exclusive(*wanted);
-    is_exclusive = write_lock_->is_exclusive();
+    if (wanted) locks_.write_lock().set_exclusive(*wanted);
+    is_exclusive = locks_.write_lock().is_exclusive();
   });
   return is_exclusive;
 }
 
-/// As in a file, a transaction that has read does not see later commits.
-Result<int64_t> Connection::look_at_data() {
-  const Timestamp snapshot = seat_.kv->snapshot();
-  const auto at = snapshot ? Result<Timestamp>{snapshot} : seat_.kv->now();
-  if (!at) return std::unexpected(at.error());
-  return data_version_.look(*seat_.kv, *at, seat_.database->catalog().schema());
-}
-
 Trouble Connection::trouble(const sql::SqlError& error) {
   Trouble found = trouble_of(error);
-  if (function_code != 0 && !is_passing(error)) found.code = std::exchange(function_code, 0);
+  if (functions.error_code != 0 && !is_passing(error)) found.code = std::exchange(functions.error_code, 0);
   const ErrorFacts& key = error.error.about();
   if (found.code != SQLITE_CONSTRAINT_UNIQUE || key.columns.empty()) return found;
   (void)with_inner([&](sqlite3* inner) {
-    if (is_temporary_primary_key(inner, key) || is_primary_key(*seat_.session->present_schema(), key))
+    if (is_temporary_primary_key(inner, key) || is_primary_key(*seat_.session().present_schema(), key))
       found.code = SQLITE_CONSTRAINT_PRIMARYKEY;
   });
   return found;
@@ -226,10 +174,10 @@ int Connection::open(const std::string& path, const Stub& stub, int flags, bool 
   if (code != SQLITE_OK) return code;
   std::unique_ptr<Connection> made{new Connection{path, *outer}};
   built_in.give_to(made->modules, *outer);
-  made->read_only = read_only || access == SQLITE_OPEN_READONLY;
-  made->attaches_read_only = access == SQLITE_OPEN_READONLY;
+  made->settings.read_only = read_only || access == SQLITE_OPEN_READONLY;
+  made->settings.attaches_read_only = access == SQLITE_OPEN_READONLY;
   made->watch_progress(0, nullptr, nullptr);
-  made->relay_hooks();
+  made->hook_calls_.relay();
   const Trouble trouble = made->enter(stub);
   return hand_over(std::move(made), trouble);
 }
@@ -241,7 +189,7 @@ int Connection::refuse(sqlite3* outer, const Trouble& trouble) {
 /// A program that goes on after an error is not to work in an empty database.
 int Connection::hand_over(std::unique_ptr<Connection> made, const Trouble& trouble) {
   sqlite3* const outer = made->outer_;
-  made->unopened_ = trouble.message;
+  made->seat_.set_unopened(trouble.message);
   add_raise(outer);
   forbid_tables(outer);
   connections().add(outer, made.get());
@@ -258,52 +206,48 @@ Trouble Connection::enter(const Stub& stub) {
         {Code::refused, "it is on its way back from the cluster", "repeat \"ddb-sqlite return\" if that was interrupted", {}});
   const auto oracles = stub.data.empty() ? Result<std::string>{stub.oracles} : serve_directory(stub.data);
   if (!oracles) return no(oracles.error());
-  auto home = ClusterClient::find(*oracles);
-  if (!home) return no(home.error());
-  home_ = *std::move(home);
-  const LoopGuard loop_lock{home_->loop_lock()};
+  auto client = ClusterClient::find(*oracles);
+  if (!client) return no(client.error());
+  seat_.set_home(*std::move(client));
+  const LoopGuard loop_lock{home().loop_lock()};
   sql::SessionOptions options;
   options.foreign_keys = false;
-  options.read_only = read_only;
+  options.read_only = settings.read_only;
   options.watcher = &rows_;
   options.yield = [this] { ask_progress(); };
-  options.triggers_run = [this](sql::TriggerPass pass) { is_dry_pass = pass == sql::TriggerPass::dry; };
+  options.triggers_run = [this](sql::TriggerPass pass) { functions.is_dry_pass = pass == sql::TriggerPass::dry; };
   options.extend = [this](sqlite3* inner) -> Result<void> {
-    inner_ = inner;
-    list_schema(inner, [this] { return seat_.session->present_schema(); });
+    seat_.set_inner(inner);
+    list_schema(inner, [this] { return seat_.session().present_schema(); });
     return {};
   };
   options.provide_table = [this](sqlite3* inner, const std::string& name) { modules.proxies.provide(*this, inner, name); };
-  auto seat = home_->open(stub.database, std::move(options));
+  auto seat = home().open(stub.database, std::move(options));
   if (!seat) return no(seat.error());
-  if (const auto admitted = admit_stub(*seat->database, home_->kv(), stub, path_, seat->shared->reported_paths); !admitted)
-    return inner_ = nullptr, no(admitted.error());
-  seat_ = *std::move(seat);
-  file_pragmas.use(*seat_.database, home_->kv(), !read_only);
-  file_pragmas.add_tables(inner_);
+  if (const auto admitted = admit_stub(*seat->database, home().kv(), stub, path_, seat->shared->reported_paths); !admitted)
+    return seat_.set_inner(nullptr), no(admitted.error());
+  seat_.take(*std::move(seat));
+  file_pragmas.use(*seat_.seat().database, home().kv(), !settings.read_only);
+  file_pragmas.add_tables(inner());
   add_pragma_tables(*this);
-  list_statistics(inner_, seat_.database->catalog());
-  counters_.use_catalog(seat_.database->catalog());
-  seat_.kv->on_commit = [this](Timestamp at) {
-    has_committed_ = true;
-    ++own_commits_;
-    data_version_.note_own_commit(at);
-  };
-  write_lock_ = std::make_unique<WriteLock>(*home_, seat_, interrupts.asked());
-  home_->listed_sessions().control(*seat_.session, {.end = std::bind_front(&Connection::ask_to_end, this), .cancel = [this] {
-                                                      if (busy_) interrupt();
-                                                    }});
-  seat_.kv->before_commit = [this] {
-    if (write_lock_->is_held()) write_lock_->rowids().end();
+  list_statistics(inner(), seat_.catalog());
+  counters_.use_catalog(seat_.catalog());
+  seat_.kv().on_commit = [this](Timestamp at) { commits_.note_commit(at); };
+  locks_.open();
+  home().listed_sessions().control(seat_.session(), {.end = std::bind_front(&SessionEnd::ask, &end_), .cancel = [this] {
+                                                       if (seat_.is_busy()) interrupt();
+                                                     }});
+  seat_.kv().before_commit = [this] {
+    if (locks_.write_lock().is_held()) locks_.write_lock().rowids().end();
   };
   rows_.before_changes = [this] {
-    if (in_transaction_ && write_lock_->rowids().has_requests()) seat_.kv->take_timestamp();
-    write_lock_->rowids().wait();
+    if (transaction_.is_open() && locks_.write_lock().rowids().has_requests()) seat_.kv().take_timestamp();
+    locks_.write_lock().rowids().wait();
   };
-  BoundPointers::add_function(inner_);
-  sql::register_list_table(inner_, "pragma_data_version", "data_version",
+  BoundPointers::add_function(inner());
+  sql::register_list_table(inner(), "pragma_data_version", "data_version",
                            [this]() -> Result<std::shared_ptr<const sql::ListRows>> {
-                             const auto version = look_at_data();
+                             const auto version = commits_.data_version();
                              if (!version) return std::unexpected(version.error());
                              return sql::list_of({{*version}});
                            });
@@ -319,46 +263,47 @@ Connection::Connection(std::string path, sqlite3* outer)
 Connection::~Connection() {
   connections().remove(outer_);
   sqlite3_free_filename(file_name_);
-  if (!home_ || home_->is_inherited()) {  // other threads of the parent may have been in it
-    (void)write_lock_.release();
-    (void)seat_.session.release();
-    (void)std::make_unique<Seat>(std::move(seat_)).release();
+  if (!seat_.is_at_home()) {
+    locks_.abandon();
+    seat_.abandon();
     return;
   }
-  const LoopGuard loop_lock{home_->loop_lock()};
-  await_rollback();
-  seat_.session.reset();
-  write_lock_.reset();
-  seat_.database.reset();
+  const LoopGuard loop_lock{home().loop_lock()};
+  end_.await_rollback();
+  close_session();
 }
 
 bool Connection::leave() {
-  if (!home_ || home_->is_inherited()) return true;
-  const LoopGuard loop_lock{home_->loop_lock()};
-  await_rollback();
-  if (busy_) return false;
-  busy_ = true;  // so that nothing else rolls the session back meanwhile
-  open_queries.end_all();
-  seat_.session.reset();
-  write_lock_.reset();
-  seat_.database.reset();
-  busy_ = false;
+  if (!seat_.is_at_home()) return true;
+  const LoopGuard loop_lock{home().loop_lock()};
+  end_.await_rollback();
+  if (seat_.is_busy()) return false;
+  seat_.while_busy([this] {  // so that nothing else rolls the session back meanwhile
+    open_queries.end_all();
+    close_session();
+  });
   return true;
 }
 
+void Connection::close_session() {
+  seat_.close_session();
+  locks_.close();
+  seat_.close_database();
+}
+
 sql::SqlResult<sql::Session::Description> Connection::describe(std::string_view sql) {
-  if (functions_running > 0) {
-    auto about = (LoopGuard{home_->loop_lock()}, seat_.session->describe_within(sql));
+  if (functions.running > 0) {
+    auto about = (LoopGuard{home().loop_lock()}, seat_.session().describe_within(sql));
     return modules.proxies.connect_wanted(*this, !about) ? describe(sql) : about;
   }
   const auto body = [&] {
-    auto about = seat_.session->describe(sql);
-    if (about || health_ == Health::whole) return about;
+    auto about = seat_.session().describe(sql);
+    if (about || transaction_.is_whole()) return about;
     // The statement may name a table that the transaction has created.
-    const auto resumed = resume();
-    return resumed ? seat_.session->describe(sql) : std::unexpected(resumed.error());
+    const auto resumed = runner_.resume();
+    return resumed ? seat_.session().describe(sql) : std::unexpected(resumed.error());
   };
-  auto about = use(body, [](sql::SqlError error) { return error; });
+  auto about = use(body);
   if (modules.proxies.connect_wanted(*this, !about)) return describe(sql);
   if (!about) modules.note(&about.error(), true);
   return about;
@@ -369,27 +314,49 @@ Connection::Ran Connection::run(std::string_view sql, std::span<const sql::Param
   if (local) return local->run(sql, answer);
   if (auto obstacle = modules.obstacle()) return std::unexpected(*std::move(obstacle));
   open_changes.settle();
-  if (!beside.adopted().empty() && in_transaction_ && functions_running == 0 &&
-      savepoints_.commits(sql::parse_statement(sql).head)) {
+  if (!beside.adopted().empty() && transaction_.is_open() && functions.running == 0 &&
+      transaction_.savepoints().commits(sql::parse_statement(sql).head)) {
     if (const auto prepared = beside.adopted().prepare_commit(); !prepared) return std::unexpected(prepared.error());
   }
-  Ran result = functions_running > 0 ? run_within(sql, parameters, answer) : run_hooked(sql, parameters, answer);
-  if (!result && modules.proxies.wants_table() && functions_running == 0) replayer_.forget_last();
+  Ran result = functions.running > 0 ? (LoopGuard{home().loop_lock()}, runner_.run_within(sql, parameters, answer))
+                                     : hook_calls_.run(sql, parameters, answer);
+  if (!result && modules.proxies.wants_table() && functions.running == 0) transaction_.replayer().forget_last();
   if (modules.proxies.connect_wanted(*this, !result)) return run(sql, parameters, answer);
-  modules.note(result ? nullptr : &result.error(), in_transaction_ || functions_running > 0);
+  modules.note(result ? nullptr : &result.error(), transaction_.is_open() || functions.running > 0);
   return result;
 }
 
-void Connection::uncount_last_change() {
-  const int64_t changes = changes_.exchange(0);
-  total_changes_ -= changes;
-  uncounted_changes_ += changes;
+Connection::Ran Connection::run_as_one(bool writes, const std::function<Ran()>& body) {
+  return CompoundStatement{{*this, transaction_, locks_, runner_}, writes}.run(body);
 }
 
-void Connection::count_attached(int64_t changes, int64_t total_changes) {
-  changes_ = changes;
-  total_changes_ += total_changes;
-  uncounted_changes_ -= total_changes;
+sql::SqlResult<void> Connection::run_unrepeatable(const std::function<Result<void>(sql::Session&)>& body) {
+  const Ran ran = run_as_one(true, [&]() -> Ran {
+    transaction_.replayer().give_up();
+    const auto done = with_session(body);
+    if (!done && transaction_.is_ended()) return std::unexpected(ended_transaction_error());
+    return done ? Ran{} : std::unexpected(sql::to_sql_error(done.error()));
+  });
+  return ran ? sql::SqlResult<void>{} : std::unexpected(ran.error());
+}
+
+sql::SqlResult<void> Connection::run_locked(const std::function<Result<void>(sql::Session&)>& body) {
+  const Guard guard{outer_};
+  return use([&] { return runner_.run_locked(body); });
+}
+
+sql::SqlResult<void> Connection::prepare_commit(const std::shared_ptr<void>& commit) {
+  (void)with_inner([&](sqlite3*) { end_.put_off_for(commit); });
+  if (has_ended_transaction()) return std::unexpected(ended_transaction_error());
+  if (transaction_.state() != SQLITE_TXN_WRITE) return {};
+  const Guard guard{outer_};
+  return use([&] { return runner_.prepare_commit(); });
+}
+
+bool Connection::has_ended_transaction() {
+  bool ended = false;
+  (void)with_inner([&](sqlite3*) { ended = transaction_.is_ended() || (transaction_.is_open() && end_.is_under_way()); });
+  return ended;
 }
 
 /// Without a handler of the program SQLite is asked all the same, for the interrupts that it does not hear of.
@@ -399,31 +366,28 @@ void Connection::watch_progress(int steps, int (*hook)(void*), void* app) {
   const auto ask = [](void* data) {
     const auto& self = *static_cast<const Connection*>(data);
     if (self.open_changes.is_final()) return 0;
-    if (self.open_changes.is_stepping() && self.is_interrupted()) return 1;
+    if (self.open_changes.is_stepping() && self.open_changes.is_interrupted()) return 1;
     return self.hooks.progress.hook != nullptr ? self.hooks.progress.hook(self.hooks.progress.app) : 0;
   };
   own.sqlite3_progress_handler(outer_, hooks.progress.hook != nullptr ? steps : own_steps, ask, this);
 }
 
 void Connection::ask_progress() {
-  if (!busy_ || open_changes.is_final()) return;
+  if (!seat_.is_busy() || open_changes.is_final()) return;
   if (hooks.progress.hook != nullptr) {
-    const LoopUnlock others{home_->loop_lock()};
+    const LoopUnlock others{home().loop_lock()};
     if (hooks.progress.hook(hooks.progress.app) != 0) interrupts.stop();
   }
   pass_interrupt();
 }
 
-bool Connection::is_interrupted() const { return interrupts.asked() && !open_changes.is_final(); }
-
 void Connection::pass_interrupt() {
-  if (busy_ && is_interrupted()) seat_.session->interrupt();
+  if (seat_.is_busy() && open_changes.is_interrupted()) seat_.session().interrupt();
 }
 
 void Connection::interrupt() {
   interrupts.ask();
-  if (!home_ || home_->is_inherited()) return;
-  if (auto* const session = seat_.session.get()) session->end_waits();
+  seat_.end_waits();
 }
 
 }  // namespace ddb::sqlite

@@ -181,7 +181,7 @@ sql::SqlResult<sql::StatementResult> vacuum_into(Connection& from, std::string_v
 }
 
 Result<void> copy_in(sqlite3* from, Connection& to) {
-  if (to.read_only) return std::unexpected(sql::read_only_session().error);
+  if (to.settings.read_only) return std::unexpected(sql::read_only_session().error);
   to.open_changes.settle();
   if (to.in_transaction()) return fail(Code::refused, "destination database is in use");
   const auto copied = to.run_locked([&](sql::Session& session) { return Import{from, session}.run(); });

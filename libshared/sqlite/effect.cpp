@@ -53,6 +53,21 @@ bool begins_with_lock(const sql::ParsedStatement& s) {
   return s.is(0, "BEGIN") && (s.is(1, "IMMEDIATE") || s.is(1, "EXCLUSIVE"));
 }
 
+bool changes_rows(sql::StatementKind kind) {
+  using enum sql::StatementKind;
+  return kind == insert || kind == update || kind == erase;
+}
+
+bool may_write(sql::StatementKind kind) {
+  using enum sql::StatementKind;
+  return changes_rows(kind) || kind == create || kind == drop || kind == alter;
+}
+
+bool may_write(const sql::Head& head) {
+  return may_write(head.kind) ||
+         (head.kind == sql::StatementKind::pragma && head.pragma.assigns && sql::DatabaseNumbers::has(head.pragma));
+}
+
 Effect effect_of(std::string_view sql, const sql::Session& session, sqlite3* inner) {
   // Most statements need no parsing.
   if (starts_with_word(sql, "SELECT")) return Effect::queries;

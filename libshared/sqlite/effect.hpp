@@ -20,6 +20,12 @@ enum class Effect : uint8_t {
   locks,   // BEGIN IMMEDIATE or EXCLUSIVE
 };
 
+/// The statement may change the database.
+bool may_write(sql::StatementKind kind);
+/// The same, with the PRAGMAs that do.
+bool may_write(const sql::Head& head);
+bool changes_rows(sql::StatementKind kind);
+
 inline bool needs_write_lock(Effect effect) { return effect >= Effect::changes; }
 inline bool is_write(Effect effect) { return effect >= Effect::temporary; }
 

@@ -93,9 +93,9 @@ int LocalMain::step_attachment(sqlite3_stmt* stmt) {
   Statement& statement = *Connection::find(stmt);
   const ReentrancyGuard inside;
   if (!statement.writes) return own.sqlite3_step(stmt);
-  connection_.set_last_insert_rowid(own.sqlite3_last_insert_rowid(connection_.outer()));
+  connection_.counts.set_last_insert_rowid(own.sqlite3_last_insert_rowid(connection_.outer()));
   const int code = connection_.open_changes.step(statement, stmt);
-  own.sqlite3_set_last_insert_rowid(connection_.outer(), connection_.last_insert_rowid());
+  own.sqlite3_set_last_insert_rowid(connection_.outer(), connection_.counts.last_insert_rowid());
   if (changes_rows(statement.about.kind)) changed_attachment_last_ = true;
   (void)connection_.beside.adopted().follow(connection_, "", sql::StatementKind::empty);  // an error may have rolled back
   return code;
@@ -149,8 +149,8 @@ void LocalMain::take_settings() const {
     Answer answer;
     return run(pragma, answer) && answer.rows() == 1 ? static_cast<int>(std::get<int64_t>(answer.at(0, 0))) : 0;
   };
-  connection_.patience = {.timeout_ms = number("PRAGMA busy_timeout")};
-  connection_.query_only = number("PRAGMA query_only") != 0;
+  connection_.settings.patience = {.timeout_ms = number("PRAGMA busy_timeout")};
+  connection_.settings.query_only = number("PRAGMA query_only") != 0;
 }
 
 bool LocalMain::has_foreign_keys() const {
@@ -160,7 +160,7 @@ bool LocalMain::has_foreign_keys() const {
 }
 
 int64_t LocalMain::changes() const {
-  return changed_attachment_last_ ? connection_.changes() : own.sqlite3_changes64(connection_.outer());
+  return changed_attachment_last_ ? connection_.counts.changes() : own.sqlite3_changes64(connection_.outer());
 }
 
 }  // namespace ddb::sqlite

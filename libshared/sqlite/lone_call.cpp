@@ -7,7 +7,7 @@ namespace ddb::sqlite {
 
 bool is_lone_call(const Connection& connection, const sql::ParsedStatement& s) {
   if (s.head.kind != sql::StatementKind::select || !s.is_identifier(1)) return false;
-  if (!connection.function_names.contains(sql::to_lower(s.name(1))) && !s.is(1, "rtreecheck")) return false;
+  if (!connection.functions.names.contains(sql::to_lower(s.name(1))) && !s.is(1, "rtreecheck")) return false;
   const sql::SyntaxNode* const call = s.tree().at(1);
   if (call == nullptr || !call->is(sql::NodeKind::call) || !call->parent->is(sql::NodeKind::result) ||
       call->parent->span.last != s.tokens.size())

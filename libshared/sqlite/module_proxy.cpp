@@ -55,15 +55,15 @@ struct Proxy : sqlite3_vtab {
     {
       const LoopUnlock others{connection.home().loop_lock()};
       const Modules::Nested nested{connection.modules};
-      const int64_t changes = connection.changes(), rowid = connection.last_insert_rowid();
-      ++connection.functions_running;
+      const int64_t changes = connection.counts.changes(), rowid = connection.counts.last_insert_rowid();
+      ++connection.functions.running;
       code = body();
-      --connection.functions_running;
-      connection.set_changes(changes);
-      connection.set_last_insert_rowid(rowid);
+      --connection.functions.running;
+      connection.counts.set_changes(changes);
+      connection.counts.set_last_insert_rowid(rowid);
     }
     connection.pass_interrupt();
-    if (connection.failed_within) return fail(SQLITE_ERROR, connection.failed_within->error.message);
+    if (connection.functions.failed_within) return fail(SQLITE_ERROR, connection.functions.failed_within->error.message);
     if (real != nullptr && real->zErrMsg != nullptr)
       std::swap(zErrMsg, real->zErrMsg), sqlite3_free(std::exchange(real->zErrMsg, nullptr));
     return code;

@@ -129,13 +129,13 @@ Ran define(Connection& connection, const sql::ParsedStatement& s) {
 
 /// The statement sets the program's counts, and not those that modules have run for it.
 Ran run_counted(Connection& connection, bool writes, const std::function<Ran()>& body) {
-  const int64_t changes = connection.changes(), rowid = connection.last_insert_rowid();
+  const int64_t changes = connection.counts.changes(), rowid = connection.counts.last_insert_rowid();
   connection.beside.join(connection);
   Ran result = connection.run_as_one(writes, body);
   const bool changed = result && changes_rows(result->kind);
-  connection.set_changes(changed ? result->changes : changes);
+  connection.counts.set_changes(changed ? result->changes : changes);
   const bool inserted = changed && result->kind == sql::StatementKind::insert && result->changes > 0;
-  connection.set_last_insert_rowid(inserted ? result->last_insert_rowid : rowid);
+  connection.counts.set_last_insert_rowid(inserted ? result->last_insert_rowid : rowid);
   return result;
 }
 
@@ -190,7 +190,7 @@ class RowStatement {
 
   Ran transfer(const Statement& statement) const {
     Ran result = run_transfer(statement.connection, *transfer_, statement.arguments);
-    if (result) result->last_insert_rowid = statement.connection.last_insert_rowid();
+    if (result) result->last_insert_rowid = statement.connection.counts.last_insert_rowid();
     return result;
   }
 
@@ -202,7 +202,7 @@ class RowStatement {
     if (!query) return std::unexpected(to_error(trouble_at(outer)));
     if (const auto taken = take_rows(*query, statement.arguments, answer); !taken) return std::unexpected(taken.error());
     const int64_t changes = changes_rows(kind_) ? own.sqlite3_changes64(outer) : 0;
-    statement.connection.count_attached(changes, changes);
+    statement.connection.counts.count_attached(changes, changes);
     return sql::StatementResult{
         .kind = kind_, .tag = "", .changes = changes, .last_insert_rowid = own.sqlite3_last_insert_rowid(outer)};
   }

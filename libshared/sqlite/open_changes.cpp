@@ -54,7 +54,7 @@ int OpenChanges::step(Statement& statement, sqlite3_stmt* stmt) {
 sql::SqlResult<sql::StatementResult> OpenChanges::run(Statement& statement, Answer& answer) {
   const bool is_own = stepping_ == &statement;
   const bool returns = is_own && changes_rows(statement.about.kind) && !statement.about.columns.empty();
-  const bool alone = returns && !statement.instead && !connection_.in_transaction() && connection_.functions_running == 0;
+  const bool alone = returns && !statement.instead && !connection_.in_transaction() && connection_.functions.running == 0;
   auto result = alone               ? hold(statement, answer)
                 : statement.instead ? statement.instead(statement, answer)
                                     : run_in_session(statement, answer);
@@ -103,6 +103,8 @@ void OpenChanges::settle() {
   if (stepping_ == &statement) is_final_ = true;
 }
 
+bool OpenChanges::is_interrupted() const { return connection_.interrupts.asked() && !is_final(); }
+
 void OpenChanges::roll_back() {
   if (holds() || !connection_.has_ended_transaction()) undo();  // a held transaction is the library's own
 }
@@ -113,7 +115,7 @@ void OpenChanges::undo() {
   sqlite3* const outer = connection_.outer();
   const Trouble before = trouble_at(outer);
   (void)control("ROLLBACK");
-  connection_.set_changes(0);
+  connection_.counts.set_changes(0);
   connection_.mirror().forget();
   (void)connection_.beside.follow(connection_, "ROLLBACK", sql::StatementKind::rollback);
   if (held != nullptr) find(*held)->failure = interrupt_error();
@@ -150,7 +152,7 @@ sql::SqlResult<sql::StatementResult> OpenChanges::begin_with(const Statement& st
   if (auto begun = control("BEGIN"); !begun) return begun;
   auto result = run_in_session(statement, answer);
   if (result || !connection_.in_transaction()) return result;
-  const bool keeps = keeps_changes(statement.sql, result.error(), connection_.changes());
+  const bool keeps = keeps_changes(statement.sql, result.error(), connection_.counts.changes());
   if (auto committed = keeps ? control("COMMIT") : result; keeps && !committed) result = std::move(committed);
   if (connection_.in_transaction()) (void)control("ROLLBACK");
   return result;
@@ -162,13 +164,13 @@ sql::SqlResult<void> OpenChanges::commit(const Statement& statement, Answer& ans
     const auto committed = control("COMMIT");
     if (committed) return {};
     if (connection_.in_transaction()) (void)control("ROLLBACK");
-    connection_.uncount_last_change();
+    connection_.counts.uncount_last_change();
     if (!is_conflict(committed.error()) || !budget.allows_retry()) return std::unexpected(committed.error());
     Answer again;
     if (const auto ran = begin_with(statement, again); !ran) return std::unexpected(ran.error());
     if (!again.begins_like(answer, rows_shown)) {
       (void)control("ROLLBACK");
-      connection_.uncount_last_change();
+      connection_.counts.uncount_last_change();
       return std::unexpected(committed.error());
     }
     answer = std::move(again);

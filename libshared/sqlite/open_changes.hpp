@@ -45,6 +45,8 @@ class OpenChanges {
   bool is_stepping() const { return stepping_ != nullptr; }
   /// The statement in step() is final.
   bool is_final() const { return stepping_ != nullptr && is_final_; }
+  /// An interrupt was asked for, and may still end the running statement.
+  bool is_interrupted() const;
 
  private:
   struct Open {

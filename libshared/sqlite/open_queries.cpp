@@ -23,10 +23,10 @@ bool names_temporary(sqlite3* inner, std::string_view sql) {
 
 /// The schema lacks temporary views, so these are presumed to.
 bool OpenQueries::may_call_program(std::string_view sql) const {
-  if (connection_.function_names.empty()) return false;
+  if (connection_.functions.names.empty()) return false;
   bool calls = false;
   (void)connection_.with_inner([&](sqlite3* inner) {
-    calls = traits_of(sql, *connection_.seat_.session->present_schema(), connection_.function_names).calls_program ||
+    calls = traits_of(sql, *seat_.session().present_schema(), connection_.functions.names).calls_program ||
             names_temporary(inner, sql);
   });
   return calls;
@@ -35,7 +35,7 @@ bool OpenQueries::may_call_program(std::string_view sql) const {
 /// No row is computed ahead if the program would notice that, or in a recursive query, whose next row may never come.
 void OpenQueries::offer(const Statement& statement, Answer& answer) const {
   if (statement.about.kind != sql::StatementKind::select || statement.instead || statement.pointers.any()) return;
-  if (connection_.modules.are_at_work() || connection_.functions_running > 0) return;
+  if (connection_.modules.are_at_work() || connection_.functions.running > 0) return;
   using Batch = OpenQuery::Batch;
   const Batch batch = statement.is_recursive ? Batch::exactly(1) : statement.calls_program ? Batch{.rows = 1} : Batch{};
   answer.query = std::make_shared<OpenQuery>(answer, batch);
@@ -47,15 +47,15 @@ sql::SqlResult<void> OpenQueries::advance(Answer& answer, size_t row) {
   if (query.waits()) {
     answer.drop_rows();
     const auto fetched = connection_.with_inner([&](sqlite3*) {
-      const bool was_busy = std::exchange(connection_.busy_, true);
-      if (query.has_moved()) query.fetch();
-      else connection_.go_on(query);
-      connection_.busy_ = was_busy;
+      seat_.while_busy([&] {
+        if (query.has_moved()) query.fetch();
+        else runner_.go_on(query);
+      });
       forget_ended();
     });
     if (!fetched) return std::unexpected(sql::to_sql_error(fetched.error()));
   }
-  if (row >= answer.rows() && query.is_cut() && connection_.in_transaction_ && connection_.functions_running == 0 &&
+  if (row >= answer.rows() && query.is_cut() && transaction_.is_open() && connection_.functions.running == 0 &&
       std::erase(cut_, answer.query) > 0) {
     const auto run = [&](const std::string& sql, const auto& parameters) { return connection_.run(sql, parameters, answer); };
     if (auto again = query.go_beyond_cut(run); !again) return again;
@@ -72,40 +72,40 @@ void OpenQueries::end(Answer& answer) {
 
 void OpenQueries::stop(OpenQuery& query) {
   query.stop();
-  if (&query == waiting_.get()) connection_.end_statement(Effect::queries, query.answer());
+  if (&query == seat_.waiting().get()) runner_.end_statement(Effect::queries, query.answer());
   forget_ended();
 }
 
 void OpenQueries::forget_ended() {
-  if (waiting_ && !waiting_->waits()) waiting_.reset();
+  if (seat_.waiting() && !seat_.waiting()->waits()) seat_.set_waiting(nullptr);
   std::erase_if(moved_, [](const auto& query) { return !query->waits(); });
 }
 
 void OpenQueries::free_session() {
-  if (!connection_.in_transaction_) cut_.clear();
-  const auto query = std::exchange(waiting_, nullptr);
+  if (!transaction_.is_open()) cut_.clear();
+  const auto query = seat_.take_waiting();
   if (!query) return;
-  const QueryTraits traits = traits_of(query->sql(), *connection_.seat_.session->present_schema(), connection_.function_names);
+  const QueryTraits traits = traits_of(query->sql(), *seat_.session().present_schema(), connection_.functions.names);
   if (!traits.may_be_endless || !traits.is_portable || !move_aside(*query)) {
     query->take_rest(traits.may_be_endless);
-    connection_.go_on(*query);
-    if (query->is_cut() && connection_.in_transaction_ && !traits.calls_program) cut_.push_back(query);
+    runner_.go_on(*query);
+    if (query->is_cut() && transaction_.is_open() && !traits.calls_program) cut_.push_back(query);
     return;
   }
   moved_.push_back(query);
-  connection_.end_statement(Effect::queries, {});
+  runner_.end_statement(Effect::queries, {});
 }
 
 /// Another session would neither see the changes of an open transaction, nor have its reads validated at the commit.
 bool OpenQueries::move_aside(OpenQuery& query) {
-  const Seat& own_seat = connection_.seat_;
-  if (connection_.in_transaction_ || !connection_.limits.empty()) return false;
+  const Seat& own_seat = seat_.seat();
+  if (transaction_.is_open() || !connection_.settings.limits.empty()) return false;
   if (names_temporary(connection_.inner(), query.sql())) return false;
   const auto opened = std::make_shared<sql::Session*>();
   sql::SessionOptions options;
   options.yield = [&connection = connection_, opened] {
     connection.ask_progress();
-    if (connection.is_interrupted() && *opened != nullptr) (*opened)->interrupt();
+    if (connection.open_changes.is_interrupted() && *opened != nullptr) (*opened)->interrupt();
   };
   auto seat = connection_.home().open(own_seat.shared->name, std::move(options));
   if (!seat) return false;
@@ -117,7 +117,7 @@ bool OpenQueries::move_aside(OpenQuery& query) {
 
 void OpenQueries::end_all() {
   const sql::SqlError refusal = sql::to_sql_error({Code::refused, "the program is ending", {}, {}});
-  if (waiting_) moved_.push_back(std::exchange(waiting_, nullptr));
+  if (seat_.waiting()) moved_.push_back(seat_.take_waiting());
   for (const auto& query : std::exchange(moved_, {})) query->fail(refusal);
 }
 

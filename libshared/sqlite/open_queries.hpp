@@ -16,12 +16,16 @@
 namespace ddb::sqlite {
 
 class Connection;
+class ConnectionSeat;
+class PatientRunner;
+class ProgramTransaction;
 struct Statement;
 
 /// Of one connection, under its mutex.
 class OpenQueries {
  public:
-  explicit OpenQueries(Connection& connection) : connection_{connection} {}
+  OpenQueries(Connection& connection, ConnectionSeat& seat, ProgramTransaction& transaction, PatientRunner& runner)
+      : connection_{connection}, seat_{seat}, transaction_{transaction}, runner_{runner} {}
 
   /// True if the query or one of its views may call a function or a module of the program.
   bool may_call_program(std::string_view sql) const;
@@ -32,8 +36,6 @@ class OpenQueries {
   void end(Answer& answer);
 
   // With the loop lock:
-  void note_waiting(std::shared_ptr<OpenQuery> query) { waiting_ = std::move(query); }
-  bool has_waiting() const { return waiting_ != nullptr; }
   /// Before the session does anything else.
   void free_session();
   /// The process ends.
@@ -45,7 +47,9 @@ class OpenQueries {
   void forget_ended();
 
   Connection& connection_;
-  std::shared_ptr<OpenQuery> waiting_;  // in the connection's session
+  ConnectionSeat& seat_;  // has the query that waits in the session
+  const ProgramTransaction& transaction_;
+  PatientRunner& runner_;
   std::vector<std::shared_ptr<OpenQuery>> moved_;
   std::vector<std::shared_ptr<OpenQuery>> cut_;  // at their bound in the open transaction, and can run again
 };

@@ -26,11 +26,11 @@ void busy_timeout(Connection& connection, const sql::PragmaHead& pragma, Answer&
   if (pragma.assigns) {
     int ms = 0;
     std::from_chars(pragma.value.data(), pragma.value.data() + pragma.value.size(), ms);
-    connection.patience = {.timeout_ms = std::max(ms, 0)};
+    connection.settings.patience = {.timeout_ms = std::max(ms, 0)};
     const ReentrancyGuard inside;
     own.sqlite3_busy_timeout(connection.outer(), ms);
   }
-  answer.set("timeout", int64_t{connection.patience.timeout_ms});
+  answer.set("timeout", int64_t{connection.settings.patience.timeout_ms});
 }
 
 void locking_mode(Connection& connection, const sql::ParsedStatement& statement, Answer& answer) {
@@ -57,7 +57,7 @@ sql::SqlResult<sql::StatementResult> set_query_only(Connection& connection, std:
   auto set = connection.run(sql, {}, answer);
   const auto read = set ? connection.run("PRAGMA query_only", {}, answer) : set;
   if (!read) return read;
-  connection.query_only = std::get<int64_t>(answer.at(0, 0)) != 0;
+  connection.settings.query_only = std::get<int64_t>(answer.at(0, 0)) != 0;
   return set;
 }
 
@@ -151,7 +151,7 @@ bool is_of_outer(const sql::PragmaHead& pragma) {
 }
 
 bool is_for_mirror(const Connection& connection, const sql::PragmaHead& pragma) {
-  return connection.functions_running > 0 && std::ranges::count(with_subject, pragma.name) > 0 &&
+  return connection.functions.running > 0 && std::ranges::count(with_subject, pragma.name) > 0 &&
          !pragma.name.ends_with("_check");
 }
 

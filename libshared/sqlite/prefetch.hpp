@@ -1,6 +1,6 @@
 // Sends all that a query is likely to read together with its first read. A join over five tables otherwise takes five round trips.
 //
-// Small tables come whole, or as their changes since the process last had them, and then answer the dependent reads (table_cache.hpp).
+// Small tables come whole, or as their changes since the process last had them, and then answer the dependent reads (table_copies.hpp).
 // Of other tables it repeats the reads of the query's last run with the same parameters. A wrong guess only wastes them.
 #pragma once
 
@@ -16,7 +16,7 @@
 #include "env/kv.hpp"
 #include "net/loop.hpp"
 #include "sql/session.hpp"
-#include "sqlite/table_cache.hpp"
+#include "sqlite/table_copies.hpp"
 
 namespace ddb::sqlite {
 

@@ -256,11 +256,11 @@ std::optional<int> prepare_for(Statement& statement, size_t begin, unsigned flag
     return std::nullopt;
   }
   if (is_sqlites) return prepare_own(connection, verdict.ignored ? "SELECT 1 WHERE 0" : parsed.text, flags, stmt);
-  if (connection.limits.empty() && connection.hooks.authorizer.authorize == nullptr && is_generator(parsed)) {
+  if (connection.settings.limits.empty() && connection.hooks.authorizer.authorize == nullptr && is_generator(parsed)) {
     if (prepare_own(connection, parsed.text, flags, stmt) == SQLITE_OK) return SQLITE_OK;  // or it calls a function of ddb
   }
-  if (!connection.limits.empty()) {
-    if (const auto beyond = connection.fitted_mirror().beyond(statement.sql, connection.limits))
+  if (!connection.settings.limits.empty()) {
+    if (const auto beyond = connection.fitted_mirror().beyond(statement.sql, connection.settings.limits))
       return set_error(connection.outer(), *beyond);
   }
   if (const auto described = describe(statement, parsed); !described) return refuse(connection, described.error(), begin);
@@ -284,8 +284,8 @@ std::optional<Trouble> judge_again(Statement& statement) {
 int prepare(Connection& connection, std::string_view script, unsigned flags, sqlite3_stmt** stmt, size_t& taken) {
   *stmt = nullptr;
   connection.error_offset = -1;
-  const auto limit = connection.limits.find(SQLITE_LIMIT_SQL_LENGTH);
-  if (limit != connection.limits.end() && script.size() > static_cast<size_t>(limit->second))
+  const auto limit = connection.settings.limits.find(SQLITE_LIMIT_SQL_LENGTH);
+  if (limit != connection.settings.limits.end() && script.size() > static_cast<size_t>(limit->second))
     return set_error(connection.outer(), {SQLITE_TOOBIG, "statement too long"});
   if (sqlite3_stmt* const spare =
           connection.hooks.authorizer.authorize == nullptr ? connection.spares.take(script, flags) : nullptr) {
@@ -300,7 +300,7 @@ int prepare(Connection& connection, std::string_view script, unsigned flags, sql
   const std::string_view text = script.substr(cut.begin, cut.end - cut.begin);
   if (sql::is_blank(text)) return prepare_own(connection, "", flags, stmt);
   auto statement = std::make_unique<Statement>(Statement{.connection = connection,
-                                                         .number = connection.next_number(),
+                                                         .number = connection.statements().next_number(),
                                                          .sql = std::string{text},
                                                          .shown = std::string{script.substr(0, cut.end)},
                                                          .about = {},
@@ -316,7 +316,7 @@ int prepare(Connection& connection, std::string_view script, unsigned flags, sql
   if (statement->width > 0 && may_widen(text)) statement->width = std::min(statement->width + spare_columns, width_max);
   const unsigned with_answer_table = flags & ~unsigned{SQLITE_PREPARE_NO_VTAB};
   const int code = prepare_own(connection, select_for(*statement), with_answer_table, stmt);
-  if (code == SQLITE_OK) connection.add(*stmt, std::move(statement));
+  if (code == SQLITE_OK) connection.statements().add(*stmt, std::move(statement));
   return code;
 }
 

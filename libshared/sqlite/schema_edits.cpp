@@ -206,7 +206,7 @@ sql::SqlResult<sql::StatementResult> run_schema_edit(const Statement& statement,
   Connection& connection = statement.connection;
   auto result = connection.run_as_one(true, [&] { return edit_schema_once(statement); });
   connection.mirror().forget();
-  if (result) connection.count_attached(result->changes, result->changes);
+  if (result) connection.counts.count_attached(result->changes, result->changes);
   return result;
 }
 

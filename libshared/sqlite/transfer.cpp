@@ -90,8 +90,8 @@ sql::SqlResult<sql::StatementResult> run_transfer(Connection& from, const Transf
     if (result && !ended) result = ended;
   }
   if (alone && connection.in_transaction()) (void)run_without_rows(connection, "ROLLBACK");
-  if (result) from.count_attached(result->changes, attachment != nullptr ? result->changes : 0);
-  if (result && result->changes > 0) from.set_last_insert_rowid(connection.last_insert_rowid());
+  if (result) from.counts.count_attached(result->changes, attachment != nullptr ? result->changes : 0);
+  if (result && result->changes > 0) from.counts.set_last_insert_rowid(connection.counts.last_insert_rowid());
   return result;
 }
 

@@ -1,4 +1,4 @@
-#include "sqlite/table_cache.hpp"
+#include "sqlite/table_copies.hpp"
 
 #include <algorithm>
 #include <functional>
