@@ -65,7 +65,7 @@ bool Conversation::work() {
     if (execute_ && next != nullptr) {  // TB2: what comes next is known
       const Execute execute_now = *std::move(execute_);
       execute_.reset();
-      lookahead_.advance();
+      announcer_.advance();
       if (!std::holds_alternative<Sync>(*next) && !std::holds_alternative<Flush>(*next)) announce(execute_now);
       answer(extended_.execute(execute_now, std::holds_alternative<Sync>(*next) || !DDB_KEEPS("TB2")));
       continue;
@@ -82,7 +82,7 @@ bool Conversation::work() {
     }
     if (!handle(message)) output_.close();
   }
-  lookahead_.end();
+  announcer_.end();
   tell_heard();
   output_.flush();
   return output_.is_open();
@@ -90,8 +90,8 @@ bool Conversation::work() {
 
 void Conversation::announce(const Execute& message) {
   const Portal* const portal = portals_.contains(message.portal) ? portals_.find(message.portal).value_or(nullptr) : nullptr;
-  if (portal == nullptr || portal->started || transaction_.has_failed()) return lookahead_.end();
-  lookahead_.announce(*portal->statement, portal->parameters, reader_);
+  if (portal == nullptr || portal->started || transaction_.has_failed()) return announcer_.end();
+  announcer_.announce(*portal->statement, portal->parameters, reader_);
 }
 
 bool Conversation::handle(Message& message) {
@@ -114,7 +114,7 @@ bool Conversation::handle(Message& message) {
           [&](const Describe& describe_now) { return answer(extended_.describe(describe_now, reader_.peek())), true; },
           [&](const Close& close_now) { return answer(extended_.close(close_now)), true; },
           [&](Execute& execute_later) { return execute_ = std::move(execute_later), true; },
-          [&](Flush) { return lookahead_.end(), output_.flush(); },
+          [&](Flush) { return announcer_.end(), output_.flush(); },
           [&](Sync) { return sync(), true; },
           [&](Terminate) { return false; },
           // A client that has not heard yet that its COPY failed.
@@ -172,7 +172,7 @@ bool Conversation::starts_again(const SqlError& error) {
   if (error.sqlstate != "40001" || !query_->retries || !query_->retries->allows_retry() || output_.leaves() ||
       output_.flushes() != query_->flushes || state_.locks.lasting() != query_->lasting_locks)
     return false;
-  lookahead_.end();
+  announcer_.end();
   if (transaction_.in_block()) (void)transaction_.end({.commit = false});
   else transaction_.fail();
   DDB_ASSERT(!transaction_.is_open());
@@ -187,7 +187,7 @@ void Conversation::run_query() {
     const std::string_view text = query_->statements[query_->next++];
     const auto scope = gateway::statement_crash_scope(text, gateway::Protocol::postgresql);
     const bool alone = query_->statements.size() == 1 || !DDB_KEEPS("TB1");
-    lookahead_.advance();
+    announcer_.advance();
     std::vector<sql::Parameter> values;
     const auto shared = shared_.find(text, values);
     auto statement = shared ? SqlResult<std::shared_ptr<Statement>>{shared} : planner_.read(text);
@@ -201,7 +201,7 @@ void Conversation::run_query() {
       if (done) return;
     } else {
       if (const auto later = std::span{query_->statements}.subspan(query_->next); !later.empty())
-        lookahead_.announce(**statement, values, later);
+        announcer_.announce(**statement, values, later);
       Portal portal{.statement = *statement, .describe = true, .is_simple = true};
       PortalRows rows{state_, connection_, output_, portal, UINT64_MAX};
       auto tag = runner_.run(**statement, values, rows, alone);
@@ -244,7 +244,7 @@ void Conversation::sync() {
 }
 
 void Conversation::ready() {
-  lookahead_.end();
+  announcer_.end();
   for (const auto& [name, value] : state_.settings.take_changes()) put_parameter_status(output_.bytes(), name, value);
   query_.reset();
   tell_heard();
@@ -260,7 +260,7 @@ void Conversation::ready() {
 
 /// `text`: what the client sent, in which the statement begins at `offset`.
 void Conversation::fail(SqlError error, std::string_view text, size_t offset) {
-  lookahead_.end();
+  announcer_.end();
   if (output_.leaves()) return transaction_.fail();
   if (state_.surroundings.statements != nullptr) {
     state_.surroundings.statements->add_error(error.sqlstate);

@@ -14,7 +14,7 @@
 #include "pg/execute/shared_statements.hpp"
 #include "pg/protocol/extended_query.hpp"
 #include "pg/protocol/login.hpp"
-#include "pg/protocol/lookahead.hpp"
+#include "pg/protocol/statement_announcer.hpp"
 
 namespace ddb::pg {
 
@@ -79,7 +79,7 @@ class Conversation : private ConversationUses {
   void tell_heard();
 
   MessageReader reader_;
-  Lookahead lookahead_{{state_, connection_, prepared_, planner_, shared_, output_}};
+  StatementAnnouncer announcer_{{state_, connection_, prepared_, planner_, shared_, output_}};
   std::optional<Execute> execute_;  // waits for the message behind it (TB2)
   std::optional<Query> query_;
   bool skipping_ = false;  // until Sync

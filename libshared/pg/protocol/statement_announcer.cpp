@@ -1,4 +1,4 @@
-#include "pg/protocol/lookahead.hpp"
+#include "pg/protocol/statement_announcer.hpp"
 
 #include <map>
 #include <utility>
@@ -21,19 +21,19 @@ bool is_worth_reading(std::string_view text) { return text.size() <= lookahead_t
 
 }  // namespace
 
-void Lookahead::step() {
+void StatementAnnouncer::step() {
   if (covered_ == 0 || flushes_ != output_.flushes()) return close();
   --covered_;
 }
 
-void Lookahead::close() {
+void StatementAnnouncer::close() {
   has_announced_ = false;
   covered_ = 0;
   if (connection_.is_open()) connection_->prefetcher()->end(this);
 }
 
 /// A second guess may keep the timestamp of the first, so it lists no statement that the first has not seen.
-void Lookahead::guess(const Statement& statement, Parameters parameters, const std::function<void()>& list) {
+void StatementAnnouncer::guess(const Statement& statement, Parameters parameters, const std::function<void()>& list) {
   if (!connection_.is_open()) return;
   const bool is_covered = std::exchange(has_announced_, true);
   if (!connection_->prefetcher()->announce(this, upcoming(statement, parameters))) return;
@@ -44,14 +44,14 @@ void Lookahead::guess(const Statement& statement, Parameters parameters, const s
   flushes_ = output_.flushes();
 }
 
-bool Lookahead::expect(const Statement* statement, Parameters parameters) {
+bool StatementAnnouncer::expect(const Statement* statement, Parameters parameters) {
   const bool is_listed =
       statement != nullptr && listed_ < listed_max_ && connection_->prefetcher()->expect(upcoming(*statement, parameters));
   listed_ += is_listed ? 1 : 0;
   return is_listed;
 }
 
-void Lookahead::announce(const Statement& statement, Parameters parameters, std::span<const std::string_view> later) {
+void StatementAnnouncer::announce(const Statement& statement, Parameters parameters, std::span<const std::string_view> later) {
   guess(statement, parameters, [&] {
     for (const std::string_view text : later) {
       if (!is_worth_reading(text)) return;
@@ -63,14 +63,14 @@ void Lookahead::announce(const Statement& statement, Parameters parameters, std:
   });
 }
 
-void Lookahead::announce(const Statement& statement, Parameters parameters, MessageReader& later) {
+void StatementAnnouncer::announce(const Statement& statement, Parameters parameters, MessageReader& later) {
   guess(statement, parameters, [&] {
     if (const Message* const first = later.peek()) list_messages(*first, later.ahead(lookahead_bytes_max));
   });
 }
 
 /// Up to the next Sync or Flush, where the client gets answers.
-void Lookahead::list_messages(const Message& first, MessageReader rest) {
+void StatementAnnouncer::list_messages(const Message& first, MessageReader rest) {
   std::map<std::string, std::shared_ptr<Statement>> by_name, by_text;  // of the Parse messages among them
   std::shared_ptr<Statement> bound;
   SqlResult<std::vector<sql::Parameter>> values;
@@ -95,7 +95,7 @@ void Lookahead::list_messages(const Message& first, MessageReader rest) {
 }
 
 /// nullptr: it is no query or change, or has an error.
-std::shared_ptr<Statement> Lookahead::read(const Parse& message) {
+std::shared_ptr<Statement> StatementAnnouncer::read(const Parse& message) {
   if (auto known = shared_.peek_unnamed(message.types, message.sql)) return known;
   if (!check_utf8(message.sql) || !is_worth_reading(message.sql)) return nullptr;
   const auto parts = split(message.sql);

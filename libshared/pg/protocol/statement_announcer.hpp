@@ -12,7 +12,7 @@
 
 namespace ddb::pg {
 
-struct LookaheadUses {
+struct StatementAnnouncerUses {
   const SessionState& state_;
   SqlConnection& connection_;
   PreparedStatements& prepared_;
@@ -22,11 +22,11 @@ struct LookaheadUses {
 };
 
 /// Of one client. It answers nothing, and leaves every error to the statement that has it. Not thread-safe; calls may suspend the caller.
-class Lookahead : private LookaheadUses {
+class StatementAnnouncer : private StatementAnnouncerUses {
  public:
   using Parameters = std::span<const sql::Parameter>;
 
-  explicit Lookahead(const LookaheadUses& uses) : LookaheadUses{uses} {}
+  explicit StatementAnnouncer(const StatementAnnouncerUses& uses) : StatementAnnouncerUses{uses} {}
 
   /// Before each statement of the client. PF4: closes the window unless that has this statement, and nothing was answered since.
   void advance() {
