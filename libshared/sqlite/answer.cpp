@@ -5,6 +5,7 @@
 #include <cstring>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "sql/row/spill_queue.hpp"
 
 namespace ddb::sqlite {
@@ -75,6 +76,8 @@ Result<void> Answer::spill() {
 Result<void> Answer::reach(size_t row) const {
   if (row >= newest_.first_row) return {};
   if (row >= read_.first_row && (row - read_.first_row) * columns_.size() < read_.values.size()) return {};
+  DDB_ASSERT(!first_rows_.empty());
+  DDB_ASSERT(row >= first_rows_.front());  // it was not dropped
   const auto block = std::ranges::upper_bound(first_rows_, row) - 1;
   read_.first_row = *block;
   read_.values.clear();

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <thread>
 
+#include "base/assert.hpp"
 #include "sqlite/calls.hpp"
 
 namespace ddb::sqlite {
@@ -33,6 +34,7 @@ class Interrupts {
     while (forwarding_ > 0) std::this_thread::yield();
   }
   void resume() {
+    DDB_ASSERT(deferred_ > 0);
     --deferred_;
     forward();
   }

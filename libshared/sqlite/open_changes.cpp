@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/node_search.hpp"
 #include "sqlite/connection.hpp"
@@ -95,6 +96,7 @@ void OpenChanges::settle() {
   if (!holds()) return;
   const Statement& statement = *held_.exchange(nullptr);
   const auto open = find(statement);
+  DDB_ASSERT(open != open_.end());
   make_final(*open);  // from here on SQLite hears of no interrupt, and an earlier one is seen below
   sql::SqlResult<void> ended = std::unexpected(interrupt_error());
   if (connection_.interrupts.asked()) undo();

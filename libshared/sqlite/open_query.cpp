@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "sql/execute/pausing_rows.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sqlite/errors.hpp"
@@ -106,6 +107,7 @@ sql::SqlResult<void> OpenQuery::go_beyond_cut(const Run& run) {
 }
 
 void OpenQuery::fetch() {
+  DDB_ASSERT(rows_ != nullptr);
   rows_->begin_batch(answer_, batch_);
   session_->go_on();
   note_end();

@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/statistics/statistics.hpp"
@@ -65,6 +66,8 @@ Effect PatientRunner::effect_here(std::string_view sql) const {
 }
 
 PatientRunner::Ran PatientRunner::run(std::string_view sql, std::span<const sql::Parameter> parameters, Answer& answer) {
+  DDB_ASSERT(seat_.is_busy());
+  DDB_ASSERT(seat_.waiting() == nullptr);
   if (!open_changes_.is_stepping()) interrupts_.forget();
   write_lock().begin_statement();
   const Request request{sql, parameters, effect_here(sql)};
@@ -104,6 +107,7 @@ void PatientRunner::end_statement(Effect effect, const Answer& answer) {
 }
 
 void PatientRunner::go_on(OpenQuery& query) {
+  DDB_ASSERT(seat_.is_busy());
   write_lock().begin_statement();
   {
     const ValueLimits limited{seat_.inner(), settings_.limits};
@@ -117,6 +121,7 @@ void PatientRunner::go_on(OpenQuery& query) {
 }
 
 sql::SqlResult<void> PatientRunner::run_locked(const std::function<Result<void>(sql::Session&)>& body) {
+  DDB_ASSERT(seat_.is_busy());
   interrupts_.forget();
   write_lock().begin_statement();
   for (Attempts attempts;;) {
@@ -130,6 +135,7 @@ sql::SqlResult<void> PatientRunner::run_locked(const std::function<Result<void>(
 }
 
 sql::SqlResult<void> PatientRunner::prepare_commit() {
+  DDB_ASSERT(seat_.is_busy());
   write_lock().begin_statement();
   if (const auto locked = locks_.lock_for("", Effect::none, {}); !locked) return std::unexpected(locked.error());
   locks_.keep();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/assert.hpp"
 #include "sql/parse/head.hpp"
 #include "sqlite/errors.hpp"
 
@@ -48,6 +49,7 @@ sql::SqlResult<void> ProgramTransaction::check_repeatable() {
 }
 
 sql::SqlResult<void> ProgramTransaction::note_repeated(const sql::SqlResult<bool>& repeated) {
+  DDB_ASSERT(health_ == Health::broken);
   if (!repeated && is_passing(repeated.error())) return std::unexpected(repeated.error());
   health_ = repeated && *repeated ? Health::whole : Health::lost;
   if (health_ == Health::whole) return {};

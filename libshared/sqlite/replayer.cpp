@@ -3,6 +3,7 @@
 #include <bit>
 #include <utility>
 
+#include "base/assert.hpp"
 #include "sql/execute/prefetcher.hpp"
 #include "sql/parse/head.hpp"
 #include "sqlite/effect.hpp"
@@ -85,7 +86,9 @@ sql::SqlResult<bool> Replayer::repeat(sql::Session& session) {
 }
 
 void Replayer::forget_last() {
-  if (std::exchange(has_last_, false)) log_.truncate(steps() - 1);
+  if (!std::exchange(has_last_, false)) return;
+  DDB_ASSERT(steps() > 0);
+  log_.truncate(steps() - 1);
 }
 
 void Replayer::forget_since(size_t steps) {

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/assert.hpp"
 #include "sqlite/handles.hpp"
 #include "sqlite/reentrancy_guard.hpp"
 
@@ -31,7 +32,9 @@ Statement* StatementTable::find(int64_t number) const {
 void StatementTable::add(sqlite3_stmt* stmt, std::unique_ptr<Statement> statement) {
   statement_handles().add(stmt, statement.get());
   const std::lock_guard lock{mutex_};
-  statements_[statement->number] = std::move(statement);
+  std::unique_ptr<Statement>& place = statements_[statement->number];
+  DDB_ASSERT(place == nullptr);
+  place = std::move(statement);
 }
 
 std::unique_ptr<Statement> StatementTable::remove(sqlite3_stmt* stmt) {
@@ -40,6 +43,7 @@ std::unique_ptr<Statement> StatementTable::remove(sqlite3_stmt* stmt) {
   statement_handles().remove(stmt);
   const std::lock_guard lock{mutex_};
   const auto found = statements_.find(statement->number);
+  DDB_ASSERT(found != statements_.end());
   auto forgotten = std::move(found->second);
   statements_.erase(found);
   return forgotten;

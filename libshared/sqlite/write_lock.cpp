@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/assert.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/node_search.hpp"
 #include "sqlite/answer.hpp"
@@ -50,6 +51,7 @@ Result<void> WriteLock::take(Duration wait, std::string_view statement) {
     if (wait > least_wait && shared_.holder != nullptr) watch_holder(timer, self);
     if (auto taken = acquire(wait); !taken) return taken;
   }
+  DDB_ASSERT(lock_ != nullptr);
   state_ = State::held;
   shared_.lenders.erase(this);
   if (writers() != Writers::concurrent) rowids_.begin(opening);
@@ -67,6 +69,7 @@ void WriteLock::take_early(std::string_view query) {
 }
 
 Result<void> WriteLock::acquire(Duration wait) {
+  DDB_ASSERT(lock_ == nullptr);
   auto locked = home_.lock_database(shared_.name, wait, interrupted_, seat_.session->identity());
   if (!locked) return std::unexpected(locked.error());
   lock_ = *std::move(locked);
