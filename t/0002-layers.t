@@ -80,8 +80,9 @@ test_expect_success 'each class of a PostgreSQL session has one header and one s
 	test_cmp /dev/null found
 '
 
-test_expect_success 'in the executor, the SQL session and the stages of a query, no class is spread over source files' '
-	for room in sql/execute sql/session pg/query pg/query/tree pg/query/bind pg/query/rewrite pg/query/print; do
+test_expect_success 'in transactions, reads, the catalog, the executor, sessions and the stages of a query, no class is spread over source files' '
+	for room in txn sql/catalog sql/read sql/execute sql/session sqlite \
+		pg/query pg/query/tree pg/query/bind pg/query/rewrite pg/query/print pg/protocol; do
 		grep -oE "^([A-Za-z][^(]* )?[A-Z][A-Za-z]*::[A-Za-z_]*[(]" "$top/libshared/$room"/*.cpp | sed "s/:.* /:/; s/::.*//" | sort -u |
 			cut -d: -f2 | sort | uniq -d
 	done >found &&
