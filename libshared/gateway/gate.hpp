@@ -30,7 +30,8 @@ class Gate {
     /// `gate` must outlive it; null: every statement runs at once.
     explicit Pass(Gate* gate) : gate_{gate} {}
 
-    /// In the statement's fiber, which may wait here. `timeout` counts from `arrived`; zero: none. `holds_locks`: outside of a transaction.
+    /// In the statement's fiber, which may wait here. `timeout` counts from `arrived`; zero: none.
+    /// `holds_locks`: true if the session holds locks although it has no open transaction.
     /// Errors: try_again (53000), with a time to retry; failed (57014): interrupted.
     sql::SqlResult<void> enter(const Account& account, std::string_view text, Instant arrived, Duration timeout,
                                bool in_transaction, bool holds_locks = false);

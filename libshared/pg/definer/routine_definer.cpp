@@ -66,8 +66,8 @@ bool gives_rows(std::string_view statement) {
 
 bool returns_value(const std::vector<BlockStep>& steps) {
   return std::ranges::any_of(steps, [](const BlockStep& step) {
-    return (step.kind == BlockStep::Kind::finish && !step.text.empty()) || (step.block && returns_value(step.block->steps)) ||
-           std::ranges::any_of(step.branches, returns_value, &Branch::steps);
+    return (step.kind == BlockStep::Kind::return_value && !step.text.empty()) ||
+           (step.block && returns_value(step.block->steps)) || std::ranges::any_of(step.branches, returns_value, &Branch::steps);
   });
 }
 

@@ -290,8 +290,8 @@ class Reader {
 
   /// Behind RETURN.
   BlockStep returned() {
-    if (accept("QUERY")) return query({.kind = Kind::give_all});
-    return {.kind = accept("NEXT") ? Kind::give : Kind::finish, .text = text_until()};
+    if (accept("QUERY")) return query({.kind = Kind::return_query});
+    return {.kind = accept("NEXT") ? Kind::return_next : Kind::return_value, .text = text_until()};
   }
 
   BlockStep diagnostics() {
@@ -560,7 +560,7 @@ std::shared_ptr<const Block> block_of_statements(std::string_view body, bool ret
   Block out{.conflicts = Conflicts::use_column};
   for (const std::string_view statement : split(body))
     out.steps.push_back({.kind = BlockStep::Kind::perform, .text = std::string{statement}});
-  if (returns && !out.steps.empty()) out.steps.back().kind = BlockStep::Kind::give_all;
+  if (returns && !out.steps.empty()) out.steps.back().kind = BlockStep::Kind::return_query;
   return std::make_shared<const Block>(std::move(out));
 }
 

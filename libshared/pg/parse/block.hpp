@@ -39,12 +39,12 @@ struct BlockStep {
     repeat,     // CONTINUE
     raise,      // text: its format
     block,
-    finish,    // RETURN, of the expression `text` if there is one
-    give,      // RETURN NEXT, the same
-    give_all,  // RETURN QUERY, of the query `text`; dynamic: of what it says. In SQL: the last statement
-    diagnose,  // GET [STACKED] DIAGNOSTICS: of `arguments`, one for each of `into`
-    open,      // `cursor`, for the query `text`, or else its own with `arguments`
-    fetch,     // from `cursor`, `text` rows in `direction`. Without `into`: MOVE
+    return_value,  // RETURN, of the expression `text` if there is one
+    return_next,   // RETURN NEXT, the same
+    return_query,  // RETURN QUERY, of the query `text`; dynamic: of what it says. In SQL: the last statement
+    diagnose,      // GET [STACKED] DIAGNOSTICS: of `arguments`, one for each of `into`
+    open,          // `cursor`, for the query `text`, or else its own with `arguments`
+    fetch,         // from `cursor`, `text` rows in `direction`. Without `into`: MOVE
     close
   };
   enum class Direction : uint8_t { forward, backward, absolute, relative };

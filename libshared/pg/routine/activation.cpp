@@ -50,7 +50,7 @@ void add_slices(std::string_view array, size_t dimensions, Array& out) {
 bool has_more_steps(const Position* at) {
   for (; at != nullptr; at = at->outer) {
     if (at->rounds != nullptr) return true;
-    if (at->steps.size() > 1) return at->steps[1].kind != Step::finish;
+    if (at->steps.size() > 1) return at->steps[1].kind != Step::return_value;
   }
   return false;
 }
@@ -357,12 +357,12 @@ Activation::Flow Activation::run(const BlockStep& step) {
       return !holds(step.text) ? Flow::on : (label_ = step.label, step.kind == Step::leave ? Flow::leave : Flow::repeat);
     case Step::raise: raise(step); break;
     case Step::block: return run(*step.block);
-    case Step::finish: return finish(step), Flow::over;
-    case Step::give:
+    case Step::return_value: return finish(step), Flow::over;
+    case Step::return_next:
       if (!routine_.rows) stop("42804", "cannot use RETURN NEXT in a non-SETOF function");
       give(step.text.empty() ? outputs() : evaluate(step.text));
       break;
-    case Step::give_all: give_all(step); break;
+    case Step::return_query: give_all(step); break;
     case Step::diagnose: diagnose(step); break;
     case Step::open: open(step); break;
     case Step::fetch: fetch(step); break;

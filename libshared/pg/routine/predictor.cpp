@@ -59,7 +59,7 @@ Predictor::Flow Predictor::walk(const BlockStep& step) {
   switch (step.kind) {
     case Of::statement:
     case Of::perform:
-    case Of::give_all: return statement(step);
+    case Of::return_query: return statement(step);
     case Of::assign: {
       auto value = evaluate(step.text);
       return assign(scope_.named(step.into.front()), std::move(value)), Flow::on;
@@ -76,11 +76,11 @@ Predictor::Flow Predictor::walk(const BlockStep& step) {
     case Of::block: return enter(*step.block);
     case Of::diagnose:
     case Of::fetch: return assign(step.into, nullptr, nullptr), Flow::on;
-    case Of::give:
+    case Of::return_next:
     case Of::close: return Flow::on;
     case Of::rows:
     case Of::open:
-    case Of::finish: break;
+    case Of::return_value: break;
   }
   return Flow::stop;
 }

@@ -20,7 +20,7 @@ namespace ddb::sql {
 /// On one schema, through one gateway, since it began to count.
 struct StatementFigures {
   uint64_t statements = 0;
-  uint64_t errors = 0;              // that are no matter of timing
+  uint64_t errors = 0;              // other than conflicts and timeouts
   std::vector<uint64_t> latencies;  // at i: so many took less than 2^i microseconds, and not less than half of that
   std::string error;                // the latest
   std::string statement;            // that met it, its beginning

@@ -39,7 +39,8 @@ class ByKey {
   /// What a SELECT reads of its row (CV1).
   env::Cells cells() const { return cells_; }
 
-  /// The key of the row; nullopt: BK2. Not of an INSERT.
+  /// The key of the row. nullopt: a value is not exactly what the key stores, so the statement takes the ordinary path (BK2).
+  /// Do not call it for an INSERT.
   std::optional<Bytes> key(std::span<const ValueView> parameters);
   /// The result of a SELECT, of a stored row. Valid until the next call, as long as `key` and `value` are. bad_data names the table.
   Result<std::span<const ValueView>> selected(BytesView key, BytesView value);
