@@ -56,7 +56,7 @@ class Guard {
   sqlite3_mutex* mutex_;
 };
 
-/// The interface of a connection for the replaced calls. Its state is in its parts, which README.md lists.
+/// The interface of a connection for the replaced calls. README.md lists its main parts.
 class Connection {
  public:
   /// SQLite's handle is made first, and may be there although this fails: then it has the error. `flags`: as of sqlite3_open_v2; they

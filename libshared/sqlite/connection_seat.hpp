@@ -14,7 +14,7 @@
 
 namespace ddb::sqlite {
 
-/// All but the first group of calls need the loop lock.
+/// The first group of calls needs no loop lock, nor do is_busy(), set_home(), set_unopened() and abandon(). All others do.
 class ConnectionSeat {
  public:
   /// Returns why this process cannot use the session; nullopt: it may take the loop lock.

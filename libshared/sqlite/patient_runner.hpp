@@ -46,7 +46,7 @@ class PatientRunner : private PatientRunnerUses {
   sql::SqlResult<void> prepare_commit();
   /// The query that waits in the session computes its next batch. The seat must be busy.
   void go_on(OpenQuery& query);
-  /// The session is idle again. The calls above do this themselves.
+  /// The session is idle again. The calls above do this themselves, except run_within().
   void end_statement(Effect effect, const Answer& answer);
 
   /// What the statement would do; Effect::none if the connection refuses it.

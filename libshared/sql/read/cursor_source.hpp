@@ -9,7 +9,7 @@
 
 namespace ddb::sql {
 
-/// Only context(), table(), read_table() and reader() may be called before the first start().
+/// plan(), and what depends on it, needs a start() first.
 class CursorSource {
  public:
   CursorSource(ReadContext& context, ReadTable& table) : context_{context}, table_{table} {}
