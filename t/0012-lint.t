@@ -7,10 +7,10 @@ test_ci_only=yes
 
 first=763055b
 # Of the first release too, but git no longer finds them similar.
-older=':!libshared/sql/schema/foreign_key.cpp :!libshared/sql/execute/plan.cpp :!libshared/sql/schema/alter_table.cpp :!libshared/pg/type/types.cpp
+older=':!libshared/sql/schema/foreign_key.cpp :!libshared/sql/schema/alter_table.cpp :!libshared/pg/type/types.cpp
 	:!libshared/sql/catalog/schema_store.cpp :!libshared/sql/catalog/schema_store.hpp :!libshared/pg/type/json.cpp
 	:!libshared/replica/snapshot_sender.cpp :!libshared/sql/read/read_table.cpp :!libshared/pg/parse/scan.hpp :!libshared/pg/protocol/rows.cpp
-	:!libshared/sql/catalog/schema_change.hpp :!libshared/sql/execute/plan.hpp :!libshared/sql/numbering/row_ids.cpp
+	:!libshared/sql/catalog/schema_change.hpp :!libshared/sql/numbering/row_ids.cpp
 	:!libshared/sql/parse/schema.hpp :!libshared/sql/parse/sql_error.cpp :!libshared/sql/parse/sql_error.hpp :!libshared/pg/type/array_binary.cpp
 	:!libshared/sql/schema/shadow_catalog.cpp :!libshared/sql/numbering/sequence.cpp
 	:!libshared/sql/numbering/row_ids.hpp :!libshared/sql/parse/schema.cpp :!libshared/sql/row/row_expressions.cpp

@@ -7,12 +7,13 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "sql/execute/guarded_choices.hpp"
 #include "sql/execute/plan.hpp"
 #include "sql/fragment/output_table.hpp"
 #include "sql/report/loops.hpp"
-#include "sql/report/plan.hpp"
+#include "sql/report/planner.hpp"
 
 namespace ddb::sql {
 
@@ -22,6 +23,7 @@ class PreparedReport {
   PreparedReport(sqlite3* db, report::Report planned);
 
   const report::Report& planned() const { return planned_; }
+  std::vector<const Table*> scanned_tables() const;
   OutputTable& output(size_t step) { return outputs_[step]; }
   /// Returns the plan of the remainder, a subquery or a constant, which lives as long as this object. Errors: SQLite's.
   Result<Plan*> query(const std::string& sql);
@@ -42,16 +44,30 @@ class PreparedReport {
   size_t skipped_ = 0;  // of these
 };
 
-/// Belongs to a Plan. The error of a choice completes "no batches, because".
-class BatchPlan : public GuardedChoices<std::expected<std::shared_ptr<PreparedReport>, std::string>> {
+/// Belongs to a Plan. Not thread-safe.
+class BatchPlan {
  public:
-  BatchPlan(sqlite3* db, optimize::StatisticsByTable sampled, bool forced, report::Loops of_rows)
-      : GuardedChoices{db, std::move(sampled)}, is_forced{forced}, loops{std::move(of_rows)} {}
+  /// The error completes "no batches, because".
+  using Choice = std::expected<std::shared_ptr<PreparedReport>, std::string>;
 
-  const bool is_forced;
-  const report::Loops loops;
-  /// The text and hints of the last variant of the statement that had these loops.
-  std::pair<std::string, std::shared_ptr<const PlanHints>> variant;
+  /// Returns that of the plan's report_query(). It discards one that was made for other statistics, or another order of the rows (RP8).
+  static BatchPlan& of(Plan& plan, const optimize::Connection& connection, optimize::StatisticsByTable statistics,
+                       bool is_forced);
+
+  BatchPlan(sqlite3* db, optimize::StatisticsByTable statistics, bool is_forced, report::Loops loops)
+      : choices_{db, std::move(statistics)}, is_forced_{is_forced}, loops_{std::move(loops)} {}
+
+  /// `plan` must have an editable text.
+  Choice choose(const optimize::Connection& connection, const Plan& plan, std::span<const ValueView> parameters,
+                const FragmentContext* context);
+
+ private:
+  static Choice make(sqlite3* db, const optimize::Knowledge& knowledge, const Plan& plan, const report::PlannerOptions& options);
+
+  GuardedChoices<Choice> choices_;
+  const bool is_forced_;
+  const report::Loops loops_;
+  std::pair<std::string, std::shared_ptr<const PlanHints>> variant_;  // the text and hints that last had these loops
 };
 
 }  // namespace ddb::sql

@@ -44,9 +44,10 @@ SqlResult<void> CallStack::begin_nested_definition() {
 
 CallStack::Reading::Reading(CallStack& stack, const Plan& plan, Cursors cursors)
     : buffer_{stack.txn_->buffer()},
-      pins_schema_{stack.frame_.pins_schema, stack.frame_.pins_schema || (plan.has_cursors && cursors == Cursors::open)},
-      needs_snapshot_{stack.frame_.needs_snapshot, stack.frame_.needs_snapshot || plan.reads_relations} {
-  if (plan.calls && plan.reads_relations && buffer_.seen() == nullptr) buffer_.see(&past_.emplace(buffer_));
+      pins_schema_{stack.frame_.pins_schema,
+                   stack.frame_.pins_schema || ((!plan.calls || plan.calls->has_cursors) && cursors == Cursors::open)},
+      needs_snapshot_{stack.frame_.needs_snapshot, stack.frame_.needs_snapshot || !plan.calls || plan.calls->reads_relations} {
+  if (plan.calls && plan.calls->reads_relations && buffer_.seen() == nullptr) buffer_.see(&past_.emplace(buffer_));
 }
 
 CallStack::Reading::~Reading() {

@@ -9,7 +9,7 @@
 namespace ddb::sql {
 
 SqlResult<Outcome> ChangeRunner::run(const BoundPlan& bound, bool check_unique) {
-  if (bound.plan->temporary) return writer_.change_temporary(bound);
+  if (bound.plan->is_temporary()) return writer_.change_temporary(bound);
   return work_.temporary().triggers().any() ? run_with_temporary_triggers(bound, check_unique) : run_stored(bound, check_unique);
 }
 
@@ -41,9 +41,10 @@ void ChangeRunner::register_as_writer(uint64_t table) {
 SqlResult<Outcome> ChangeRunner::run_stored(const BoundPlan& bound, bool check_unique) {
   const Plan& plan = *bound.plan;
   if (txn_->only_reads()) return std::unexpected(only_reads());
-  if (plan.table != 0) {  // before it locks a row that a TRUNCATE would wait for
-    if (auto passed = txn_->pass_gate(catalog_.open_writers(), plan.table); !passed) return errors_.of_store(passed.error());
-    register_as_writer(plan.table);
+  const uint64_t target = plan.table();
+  if (target != 0) {  // before it locks a row that a TRUNCATE would wait for
+    if (auto passed = txn_->pass_gate(catalog_.open_writers(), target); !passed) return errors_.of_store(passed.error());
+    register_as_writer(target);
   }
   WriteBuffer& buffer = txn_->buffer();
   RunningStatement& statement = stack_.statement();
@@ -76,7 +77,7 @@ SqlResult<Outcome> ChangeRunner::run_stored(const BoundPlan& bound, bool check_u
   for (const uint64_t table : work_.stages().take_written()) {
     if (txn_.is_lost()) break;
     txn_->touch(table);
-    if (table != plan.table) register_as_writer(table);
+    if (table != target) register_as_writer(table);
     work_.optimizer().note_changes(table, all_rows);
   }
   txn_.note_write();
@@ -86,7 +87,8 @@ SqlResult<Outcome> ChangeRunner::run_stored(const BoundPlan& bound, bool check_u
   // Rows of new tables go to the store at once. That cannot be undone, and the snapshot of a WITH could not hide them.
   if (txn_.draft() != nullptr && !is_nested && stack_.frame().with == nullptr)
     if (auto placed = txn_->place_own(false); !placed) return txn_.set_lost(), errors_.of_store(placed.error());
-  if (plan.emptied != 0 && *changed > 0) txn_.note_emptied(plan.emptied);
+  if (const Search* const search = plan.search(); search != nullptr && search->emptied != 0 && *changed > 0)
+    txn_.note_emptied(search->emptied);
   const ChangeCounters::Values& counted = counters_.values();
   outcome.result = {plan.kind, plan.tag, outcome.result.rows + outcome.rows.size(), counted.changes, counted.last_insert_rowid};
   for (std::vector<Value>& row : outcome.rows) row.resize(plan.columns.size());
@@ -95,15 +97,16 @@ SqlResult<Outcome> ChangeRunner::run_stored(const BoundPlan& bound, bool check_u
 
 /// SN1 to SN3.
 SqlResult<int64_t> ChangeRunner::change_in_snapshot(const BoundPlan& bound, OwnedRows& returned) {
-  const Plan& plan = *bound.plan;
+  const Staging::Snapshot use = bound.plan->staging()->snapshot;
+  const bool has_snapshot = use != Staging::Snapshot::none;
   StackFrame& frame = stack_.frame();
   WithParts* const with = frame.with;
-  const Restore defers{frame.defers_actions, frame.defers_actions || plan.has_snapshot};
-  if (with == nullptr && !plan.reads_own_table) return writer_.change_rows(bound, returned);
+  const Restore defers{frame.defers_actions, frame.defers_actions || has_snapshot};
+  if (with == nullptr && use != Staging::Snapshot::needed) return writer_.change_rows(bound, returned);
   std::optional<WriteBuffer::Past> own;
-  const Restore snapshot{frame.snapshot, !plan.has_snapshot ? nullptr
-                                         : with != nullptr  ? &*with->snapshot
-                                                            : &own.emplace(txn_->buffer())};
+  const Restore snapshot{frame.snapshot, !has_snapshot     ? nullptr
+                                         : with != nullptr ? &*with->snapshot
+                                                           : &own.emplace(txn_->buffer())};
   const SnapshotReads reads{work_.tables(), frame.snapshot};
   if (with != nullptr && (with->has_later_change || with->held.size() > 0)) work_.foreign_keys().hold_in(&with->held);
   auto changed = writer_.change_rows(bound, returned);

@@ -10,6 +10,7 @@
 #include "sql/execute/retry_policy.hpp"
 #include "sql/execute/row_by_row.hpp"
 #include "sql/execute/temporary_writer.hpp"
+#include "sql/execute/way_chooser.hpp"
 #include "sql/write/pieces.hpp"
 
 namespace ddb::sql {
@@ -30,8 +31,10 @@ ValueView kept_in(std::pmr::memory_resource& arena, ValueView value) {
 
 SqlResult<int64_t> ChangeWriter::change_rows(const BoundPlan& bound, OwnedRows& returned) {
   const Plan& plan = *bound.plan;
-  if (plan.rows) return change_row_by_row(*this, bound, *plan.rows, returned);
-  if (!plan.large_text.empty() && !work_.foreign_keys().acts_at_once(plan.table)) return on_stage_if_fits(bound, returned);
+  if (const auto& each_row = plan.programs()->each_row) return change_row_by_row(*this, bound, each_row->change, returned);
+  if (const auto* const change = plan.as<TableChangePlan>();
+      change != nullptr && change->overflow && !work_.foreign_keys().acts_at_once(change->table))
+    return on_stage_if_fits(bound, *change->overflow, returned);
   if (auto changed = direct_.run(bound, returned)) return *std::move(changed);
   return on_stage(bound, returned);
 }
@@ -39,15 +42,16 @@ SqlResult<int64_t> ChangeWriter::change_rows(const BoundPlan& bound, OwnedRows& 
 SqlResult<Outcome> ChangeWriter::change_temporary(const BoundPlan& bound) { return TemporaryWriter{*this}.run(bound); }
 
 SqlResult<int64_t> ChangeWriter::on_stage(const BoundPlan& bound, OwnedRows& returned) {
-  if (!bound.plan->source) return stage_.run(bound, returned);
+  const Insertion* const rows = bound.plan->insertion();
+  if (rows == nullptr || !rows->source) return stage_.run(bound, returned);
   // SE13: such a text has its policies already, and their check in RETURNING, which needs no privilege and is not for the client.
-  const bool is_secured = !bound.plan->secured.empty();
-  auto into = is_secured ? work_.internal_plans().of(bound.plan->row_text, true) : preparer_.plan(bound.plan->row_text);
+  const bool is_secured = bound.plan->clearance.has_policies();
+  auto into = is_secured ? work_.internal_plans().of(rows->source->row_text, true) : preparer_.plan(rows->source->row_text);
   if (!into) return std::unexpected(into.error());
   if (is_secured) (*into)->columns = bound.plan->columns;
-  const auto remainder = BatchRunner{*this, bound, work_.tables().row_locks()}.run();
+  const auto remainder = source_in_batches(bound);
   if (!remainder) return std::unexpected(remainder.error());
-  const Query& source = *remainder ? (*remainder)->plan->main : bound.plan->source;
+  const Query& source = *remainder ? (*remainder)->plan->main : rows->source->query;
   const ResetGuard guard{source};
   stepper_.bind(source, *remainder ? **remainder : bound);
   // The end of a run on the stage would end a scan of a temporary table.
@@ -55,8 +59,17 @@ SqlResult<int64_t> ChangeWriter::on_stage(const BoundPlan& bound, OwnedRows& ret
   return insert_while_reading(source, {*into}, returned);
 }
 
+/// Returns the query that gives the rows of an INSERT's source; nullopt: the source has to give them itself.
+SqlResult<std::optional<BoundPlan>> ChangeWriter::source_in_batches(const BoundPlan& bound) {
+  const Way way = WayChooser{*this, bound, work_.tables().row_locks(), WayChooser::Purpose::run, txn_.route_log()}.next();
+  if (auto goes_on = progress_.check_interrupt(); !goes_on) return std::unexpected(goes_on.error());
+  const auto* const batches = std::get_if<InBatches>(&way);
+  return batches != nullptr ? BatchRunner{*this, bound}.run(batches->report) : std::nullopt;
+}
+
 /// The stage is faster, but holds all rows in memory. Whether they fit is known before the first one changes.
-SqlResult<int64_t> ChangeWriter::on_stage_if_fits(const BoundPlan& bound, OwnedRows& returned) {
+SqlResult<int64_t> ChangeWriter::on_stage_if_fits(const BoundPlan& bound, const TableChangePlan::Overflow& overflow,
+                                                  OwnedRows& returned) {
   Stages& stages = work_.stages();
   const bool in_memory = work_.uses(Mechanism::write_in_memory);
   stages.limit_memory(in_memory ? std::max(piece_bytes, MemoryBudget::of_process().available() / 4) : work_.spill().bytes_max);
@@ -64,12 +77,12 @@ SqlResult<int64_t> ChangeWriter::on_stage_if_fits(const BoundPlan& bound, OwnedR
   stages.limit_memory(SIZE_MAX);
   if (!stages.take_outgrown() || txn_.is_lost()) return changed;
   work_.random().repeat();  // numbers that the dry pass has taken from sequences are not lost
-  const Table& table = work_.planner().schema().tables.at(bound.plan->table);
-  const ParsedStatement s = parse_statement(bound.plan->large_text);
+  const Table& table = work_.planner().schema().tables.at(bound.plan->table());
+  const ParsedStatement s = parse_statement(overflow.text);
   auto change = RowChange::of(s, RowChange::Target::table, &table, work_.db());
   if (!change) return on_stage(bound, returned);
   // Unique keys and triggers show the order of the rows.
-  if (bound.plan->has_late_values) {
+  if (overflow.has_late_values) {
     change->compute_values_late(s);
     if (!work_.internal_plans().of(change->source)) return on_stage(bound, returned);  // SET names a column as main.t.a
   } else if (change->event != Event::insert && s.head.dml.order_limit.empty()) {

@@ -20,7 +20,8 @@ class ChangeWriter final : public InnerChanges, private TriggerContext {
 
  private:
   SqlResult<int64_t> on_stage(const BoundPlan& bound, OwnedRows& returned);
-  SqlResult<int64_t> on_stage_if_fits(const BoundPlan& bound, OwnedRows& returned);
+  SqlResult<int64_t> on_stage_if_fits(const BoundPlan& bound, const TableChangePlan::Overflow& overflow, OwnedRows& returned);
+  SqlResult<std::optional<BoundPlan>> source_in_batches(const BoundPlan& bound);
   SqlResult<int64_t> insert_while_reading(const Query& source, BoundPlan piece, OwnedRows& returned);
   SqlResult<int64_t> insert_after_reading(const Query& source, BoundPlan piece, OwnedRows& returned);
   SqlResult<int64_t> run_action_with_triggers(const ForeignKeyChecks::Change& change);

@@ -114,19 +114,21 @@ ForeignKeyChecks::FindParents ConstraintTiming::parent_finder(const WriteBuffer:
 
 SqlResult<void> ConstraintTiming::begin_triggers(const Plan& plan) {
   work_.triggers().begin_part(stack_.is_nested());
-  if (!plan.triggers) return {};
+  const ChangePrograms* const programs = plan.programs();
+  if (programs == nullptr || !programs->triggers) return {};
   // The partition that the statement names says nothing of another table, which a foreign key changes.
   uint64_t partition = stack_.statement().partition;
   const auto& schema = work_.schema();
   if (schema->views.contains(partition) &&
-      !same_name(root_of(*schema, schema->views.at(partition).name), plan.triggers->relation))
+      !same_name(root_of(*schema, schema->views.at(partition).name), programs->triggers->relation))
     partition = 0;
   const auto begin = [&](Event event) {
-    return work_.triggers().begin({.triggers = plan.triggers, .event = event, .assigned = plan.assigned, .partition = partition});
+    return work_.triggers().begin(
+        {.triggers = programs->triggers, .event = event, .assigned = programs->assigned, .partition = partition});
   };
   if (plan.kind != StatementKind::insert) return begin(plan.kind == StatementKind::update ? Event::update : Event::erase);
   auto begun = begin(Event::insert);
-  const bool upserts = plan.assigned != nullptr;
+  const bool upserts = programs->assigned != nullptr;
   return begun && upserts ? begin(Event::update) : begun;
 }
 

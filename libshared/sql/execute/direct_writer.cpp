@@ -8,13 +8,15 @@
 namespace ddb::sql {
 
 std::optional<SqlResult<int64_t>> DirectWriter::run(const BoundPlan& bound, OwnedRows& rows) {
-  const Plan& plan = *bound.plan;
-  if (txn_.is_traced() || (!plan.by_key && !plan.plain_insert) || work_.foreign_keys().acts_at_once(plan.table))
+  const auto* const change = bound.plan->as<TableChangePlan>();
+  if (change == nullptr || txn_.is_traced()) return std::nullopt;
+  const auto* const insertion = std::get_if<Insertion>(&change->rows);
+  const bool by_key = change->by_key && bound.runs == 1;
+  if ((!by_key && (insertion == nullptr || !insertion->plain)) || work_.foreign_keys().acts_at_once(change->table))
     return std::nullopt;
-  if (plan.by_key && bound.runs == 1)
-    return plan.kind == StatementKind::insert ? write(bound, nullptr, rows) : change_by_key(bound, rows);
-  if (!plan.plain_insert) return std::nullopt;
-  const PlainInsert& insert = *plan.plain_insert;
+  if (by_key)
+    return insertion != nullptr ? write(bound, *change->by_key, nullptr, rows) : change_by_key(bound, *change->by_key, rows);
+  const PlainInsert& insert = *insertion->plain;
   const auto insert_if_plain = [&](std::span<const ValueView> values) {
     return insert.takes(values) ? std::optional{insert_all(insert, values)} : std::nullopt;
   };
@@ -23,25 +25,24 @@ std::optional<SqlResult<int64_t>> DirectWriter::run(const BoundPlan& bound, Owne
   return typed ? insert_if_plain(views(Row{.rowid = 0, .values = *std::move(typed)})) : std::nullopt;
 }
 
-std::optional<SqlResult<int64_t>> DirectWriter::change_by_key(const BoundPlan& bound, OwnedRows& rows) {
-  const Plan& plan = *bound.plan;
-  const auto key = plan.by_key->key(bound.values);
+std::optional<SqlResult<int64_t>> DirectWriter::change_by_key(const BoundPlan& bound, ByKey& plan, OwnedRows& rows) {
+  const env::LockMode lock_mode = bound.plan->lock_mode();
+  const auto key = plan.key(bound.values);
   if (!key) return std::nullopt;
-  const auto value = txn_->reader().get_locked(*key, plan.lock_mode());
+  const auto value = txn_->reader().get_locked(*key, lock_mode);
   if (!value) return errors_.of_store(value.error());
   if (auto goes_on = progress_.check_interrupt(); !goes_on) return std::unexpected(goes_on.error());
   if (!*value) return 0;
-  const auto before = decode_stored(plan.by_key->table(), *key, **value);
-  if (!before || !is_plain(plan.by_key->table(), *before)) return std::nullopt;
+  const auto before = decode_stored(plan.table(), *key, **value);
+  if (!before || !is_plain(plan.table(), *before)) return std::nullopt;
   if (stack_.statement().locks_found_rows)
-    if (auto locked = txn_->reader().lock({&*key, 1}, plan.lock_mode()); !locked) return errors_.of_store(locked.error());
+    if (auto locked = txn_->reader().lock({&*key, 1}, lock_mode); !locked) return errors_.of_store(locked.error());
   const Stages::Found found{.key = *key, .value = **value, .row = *before};
-  return write(bound, &found, rows);
+  return write(bound, plan, &found, rows);
 }
 
 /// `before`: nullptr for an INSERT.
-SqlResult<int64_t> DirectWriter::write(const BoundPlan& bound, const Stages::Found* before, OwnedRows& rows) {
-  const ByKey& plan = *bound.plan->by_key;
+SqlResult<int64_t> DirectWriter::write(const BoundPlan& bound, const ByKey& plan, const Stages::Found* before, OwnedRows& rows) {
   const Table& table = plan.table();
   const bool erases = bound.plan->kind == StatementKind::erase;
   settings_.announce(TriggerPass::changes);

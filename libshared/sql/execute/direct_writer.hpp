@@ -19,9 +19,9 @@ class DirectWriter : private ExecutionContext {
   std::optional<SqlResult<int64_t>> run(const BoundPlan& bound, OwnedRows& rows);
 
  private:
-  std::optional<SqlResult<int64_t>> change_by_key(const BoundPlan& bound, OwnedRows& rows);
+  std::optional<SqlResult<int64_t>> change_by_key(const BoundPlan& bound, ByKey& plan, OwnedRows& rows);
   Result<void> try_on_stage(const Table& table, const Row& row);
-  SqlResult<int64_t> write(const BoundPlan& bound, const Stages::Found* before, OwnedRows& rows);
+  SqlResult<int64_t> write(const BoundPlan& bound, const ByKey& plan, const Stages::Found* before, OwnedRows& rows);
   SqlResult<int64_t> insert_all(const PlainInsert& plan, std::span<const ValueView> values);
   SqlResult<void> assign_rowid(const Table& table, Row& row);
 };

@@ -79,11 +79,12 @@ SqlResult<void> DraftIndexes::page_in_for_conflicts(uint64_t id) {
   if (txn_.draft() == nullptr || !work_.schema()->tables.contains(id)) return {};
   const Table& table = work_.schema()->tables.at(id);
   if (std::ranges::none_of(table.indexes, [&](const Index& index) { return is_unfilled(table, index); })) return {};
-  const auto all = preparer_.plan("DELETE FROM " + quote_name(table.name));
+  const char* const verb = work_.temporary().owns({}, table.name) ? "DELETE FROM main." : "DELETE FROM ";
+  const auto all = preparer_.plan(verb + quote_name(table.name));
   if (!all) return std::unexpected(all.error());
   work_.stages().set_pass(Stages::Pass::paging);
   const SnapshotReads present{work_.tables(), nullptr};
-  return stepper_.finish((*all)->load);
+  return stepper_.finish((*all)->search()->load);
 }
 
 }  // namespace ddb::sql

@@ -132,7 +132,7 @@ SqlResult<Outcome> Executor::plan_and_run(const Request& request, RowSink& sink,
   if (plan.calls || work_.triggers().any()) progress_.expect_nesting();
   tables.reads_for_one_query(txn_.is_one_statement() && !plan.changes() && !plan.calls && !is_nested);
   tables.expect(plan.forms);
-  tables.expect_other_values(plan.reads_temporary || plan.temporary);
+  tables.expect_other_values(plan.reads_temporary || plan.is_temporary());
   tables.lock_rows(plan.changes() && !request.options.effects.locks_rows ? env::LockMode::none : locks);
   const bool kept =
       plan.calls && plan.reads_temporary && !work_.stages().keep_temporary(true);  // a ROLLBACK TO would end its scan
@@ -141,7 +141,7 @@ SqlResult<Outcome> Executor::plan_and_run(const Request& request, RowSink& sink,
   const bool shares = prefetcher_.is_open() && prefetcher_.begin_statement(request.sql, plan);
   const bool reuses =
       !shares && settings_.is_read_committed() && txn_->begun() && !attempt.is_retry && choose_snapshot(plan, with);
-  const bool is_lone = !plan.by_key && plan.kind == StatementKind::select && txn_.is_one_statement() && !plan.calls &&
+  const bool is_lone = plan.kind == StatementKind::select && plan.by_key() == nullptr && txn_.is_one_statement() && !plan.calls &&
                        !is_nested && locks == env::LockMode::none && !attempt.is_retry;
   auto outcome = with != nullptr ? run_part(*bound, locks, sink, *parts)
                  : is_lone       ? run_lone(*bound, sink)
@@ -160,8 +160,9 @@ SqlResult<Outcome> Executor::plan_and_run(const Request& request, RowSink& sink,
 bool Executor::choose_snapshot(const Plan& plan, const WithParts* with) {
   if (stack_.is_nested() && !stack_.renews_snapshot()) return false;
   if (with != nullptr && with->has_read) txn_->choose_snapshot(env::Snapshot::shared);
-  const bool may_fire = plan.changes() && plan.kind != StatementKind::insert && !plan.by_key && work_.triggers().any();
-  if (with != nullptr || !plan.reuses_snapshot || may_fire || (!plan.by_key && queries_.may_suspend()) || txn_.draft() != nullptr)
+  const bool by_key = plan.by_key() != nullptr;
+  const bool may_fire = plan.changes() && plan.kind != StatementKind::insert && !by_key && work_.triggers().any();
+  if (with != nullptr || !plan.reuses_snapshot || may_fire || (!by_key && queries_.may_suspend()) || txn_.draft() != nullptr)
     return false;
   txn_->choose_snapshot(env::Snapshot::reused);
   return txn_->reuses_snapshot();
@@ -170,13 +171,13 @@ bool Executor::choose_snapshot(const Plan& plan, const WithParts* with) {
 /// P20. A timestamp that is taken late costs up to two round trips more than one that is taken first.
 SqlResult<Outcome> Executor::run_lone(const BoundPlan& bound, RowSink& sink) {
   constexpr uint8_t fresh_runs_after_miss = 128;
-  Plan& plan = *bound.plan;
-  if (plan.fresh_runs > 0) --plan.fresh_runs;
-  else if (plan.effects.volatility == Volatility::stable) txn_->choose_snapshot(env::Snapshot::current);
+  auto* const select = bound.plan->as<SelectPlan>();  // a fragment runs only once
+  if (select != nullptr && select->fresh_runs > 0) --select->fresh_runs;
+  else if (bound.plan->effects.volatility == Volatility::stable) txn_->choose_snapshot(env::Snapshot::current);
   const uint64_t& late = settings_.lock_limits.counts.late_timestamps;
   const uint64_t before = late;
   auto outcome = run_bound(bound, env::LockMode::none, sink);
-  if (late != before) plan.fresh_runs = fresh_runs_after_miss;
+  if (select != nullptr && late != before) select->fresh_runs = fresh_runs_after_miss;
   return outcome;
 }
 
@@ -184,14 +185,15 @@ SqlResult<Outcome> Executor::run_lone(const BoundPlan& bound, RowSink& sink) {
 SqlResult<void> Executor::admit(const Request& request, Plan& plan) {
   // SQLite forgets an interrupt that came during a wait for statistics.
   if (auto goes_on = plan.variants ? progress_.check_interrupt() : SqlResult<void>{}; !goes_on) return goes_on;
-  const bool has_policies = !plan.secured.empty();
-  const View* const view = has_policies ? work_.schema()->find_view(plan.secured) : nullptr;
+  const Clearance& clearance = plan.clearance;
+  const bool has_policies = clearance.has_policies();
+  const View* const view = has_policies ? work_.schema()->find_view(clearance.secured) : nullptr;
   const bool hides_rows = has_policies && (view == nullptr || secured_partition(*work_.schema(), view));  // else only a barrier
-  if (auto may = hides_rows ? settings_.options.policies->admits(plan.secured) : SqlResult<void>{}; !may) return may;
+  if (auto may = hides_rows ? settings_.options.policies->admits(clearance.secured) : SqlResult<void>{}; !may) return may;
   privileges_.watch(request.has_truncate_privilege ? std::string_view{} : request.sql, has_policies);
-  for (const std::string& table : plan.audited) settings_.options.audit(plan.tag, table, nullptr);
+  for (const std::string& table : clearance.audited) settings_.options.audit(plan.tag, table, nullptr);
   if (!plan.changes()) return {};
-  if (plan.temporary ? settings_.query_only : settings_.is_read_only()) {
+  if (plan.is_temporary() ? settings_.query_only : settings_.is_read_only()) {
     counters_.values().changes = 0;
     return std::unexpected(read_only_session());
   }
@@ -200,7 +202,7 @@ SqlResult<void> Executor::admit(const Request& request, Plan& plan) {
 }
 
 SqlResult<Outcome> Executor::run_bound(const BoundPlan& bound, env::LockMode locks, RowSink& sink) {
-  if (bound.plan->temporary || bound.plan->changes()) return changes_.run(bound, stack_.frame().check_unique);
+  if (bound.plan->changes()) return changes_.run(bound, stack_.frame().check_unique);
   return queries_.run(bound, locks, sink);
 }
 
@@ -211,7 +213,7 @@ SqlResult<Outcome> Executor::run_part(const BoundPlan& bound, env::LockMode lock
   if (!with->snapshot) with->snapshot.emplace(txn_->buffer());
   with->has_later_change = parts.next == NextPart::change;
   const uint64_t held = with->held.size();
-  if (held > 0 && !with->has_later_change && (bound.plan->temporary || !bound.plan->changes()))
+  if (held > 0 && !with->has_later_change && (bound.plan->is_temporary() || !bound.plan->changes()))
     return refuse("the foreign keys of an earlier part of WITH wait for a change that does not come", Code::internal);
   const Restore part{stack_.frame().with, with.get()};
   auto outcome = run_bound(bound, locks, sink);
@@ -220,12 +222,12 @@ SqlResult<Outcome> Executor::run_part(const BoundPlan& bound, env::LockMode lock
   return outcome;
 }
 
-SqlResult<std::vector<ColumnInfo>> Executor::describe(std::string_view sql) {
+SqlResult<std::vector<ColumnInfo>> Executor::describe(std::string_view sql, const ParsedStatement* parsed) {
   std::optional<CallStack::BetweenSteps> between;
   if (stack_.is_running()) between.emplace(stack_);
   const Restore nested{stack_.frame().is_nested, stack_.is_running()};
   const Restore truncates{stack_.statement().has_truncate_privilege, false};
-  const auto plan = preparer_.plan(sql);
+  const auto plan = preparer_.plan(sql, parsed);
   if (!plan) return std::unexpected(plan.error());
   return (*plan)->columns;
 }

@@ -34,8 +34,8 @@ class Executor {
   SqlResult<Outcome> run(const Request& request, RowSink& sink, Attempt attempt);
   /// True if the statement that has failed has left nothing behind, so that it can be retried without its transaction.
   bool may_retry_alone() const { return !txn_.is_lost() && !has_left_changes_; }
-  /// Returns the columns of a query or change, without running it. Needs a transaction.
-  SqlResult<std::vector<ColumnInfo>> describe(std::string_view sql);
+  /// Returns the columns of a query or change, without running it. Needs a transaction. `parsed`: as in a Request.
+  SqlResult<std::vector<ColumnInfo>> describe(std::string_view sql, const ParsedStatement* parsed = nullptr);
   /// Enables or disables user-defined triggers. refused: a running statement needs them as they are.
   Result<void> use_triggers(bool on, bool as_replica = false);
 

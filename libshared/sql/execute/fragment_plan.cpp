@@ -43,7 +43,6 @@ FragmentPlan::Choice FragmentPlan::make(const optimize::Connection& connection, 
   split->merge.tag = plan.tag;
   split->merge.columns = plan.columns;
   split->merge.main = *std::move(merge);
-  split->merge.is_part = true;
   return split;
 }
 

@@ -26,7 +26,7 @@ class FragmentPlan {
   };
   struct Split {
     std::deque<Select> selects;
-    Plan merge;
+    Plan merge{.body = PartPlan{}};
   };
   using Choice = optimize::Splittable<std::shared_ptr<Split>>;
 

@@ -49,54 +49,6 @@ uint32_t fragment_fingerprint(Workspace& work, const std::vector<uint64_t>& tabl
   return codec::crc32c(facts);
 }
 
-bool FragmentRunner::reads_large_table() {
-  bool is_large = !work_.uses(Mechanism::fragment_costs);
-  for (const Table* const table : plan_.variants->tables()) {
-    auto sampled = catalog_.statistics().of(*table, txn_->only_reads() ? nullptr : &settings_.lock_limits.interrupted);
-    is_large |= sampled != nullptr && sampled->rows >= FragmentWorkers::rows_min;
-    if (sampled != nullptr) statistics_.emplace(table->id, std::move(sampled));
-  }
-  return is_large && !statistics_.empty();
-}
-
-/// nullptr: nothing but the query's text can keep it from being split.
-const char* FragmentRunner::obstacle() {
-  const auto is_changed = [&](const Table* table) {
-    const Bytes prefix = row_prefix(*table);
-    return txn_->buffer().has_any({prefix, prefix_end(prefix)});
-  };
-  const auto& tables = plan_.variants->tables();
-  if (!work_.uses(Mechanism::fragments)) return "they are turned off";
-  if (workers_->count(!txn_->only_reads()) < 2) return "fewer than two gateways or threads can run them";
-  if (plan_.calls) return "it calls a stored function";
-  if (std::max(plan_.effects.volatility, stack_.statement().effects.volatility) == Volatility::effects)
-    return "it calls a function with effects";  // FR3: set_config() would come too late for them
-  if (plan_.reads_temporary) return "it reads a temporary table";
-  if (locks_ != env::LockMode::none) return "it locks rows";
-  if (txn_.draft() != nullptr || std::ranges::any_of(tables, is_changed)) return "its transaction has unsent writes";
-  if (statistics_.size() < tables.size()) return "a table has no statistics yet";
-  if (plan_.variants->editable_text() == nullptr) return "its text cannot be rewritten";
-  if (!work_.uses(Mechanism::fragment_costs)) return nullptr;
-  return plan_.first ? "the nodes find its first rows" : plan_.skips_totals ? "it reads few rows" : nullptr;
-}
-
-FragmentPlan::Choice FragmentRunner::choose() {
-  if (const char* const why = obstacle()) return std::unexpected(why);
-  if (plan_.fragments == nullptr || plan_.fragments->statistics() != statistics_)
-    plan_.fragments = std::make_shared<FragmentPlan>(work_.db(), statistics_);
-  const optimize::Names names = work_.optimizer().names();
-  auto choice = plan_.fragments->choose({work_.db(), work_.tables(), work_.optimizer().functions(), names}, plan_, bound_.values,
-                                        {.context = settings_.options.fragment_context,
-                                         .sums_integers = settings_.options.tells_decimals,
-                                         .weighs_costs = work_.uses(Mechanism::fragment_costs)});
-  // The optimizer does not know the table of x IN t, nor those in parentheses, so nothing above has checked them.
-  const auto is_checked = [&](const FragmentPlan::Select& select) {
-    return std::ranges::all_of(select.split.tables, [&](uint64_t table) { return statistics_.contains(table); });
-  };
-  return !choice || std::ranges::all_of((*choice)->selects, is_checked) ? choice
-                                                                        : std::unexpected("its text cannot be rewritten");
-}
-
 /// Two fragments for each worker let the fast ones make up for a slow one.
 Result<std::vector<Value>> FragmentRunner::cut(const FragmentPlan::Select& select) {
   constexpr double ranges_max = 1024;
@@ -143,10 +95,10 @@ Result<std::vector<Fragment>> FragmentRunner::fragments_of(const FragmentPlan::S
   return fragments;
 }
 
-Result<FragmentRunner::Outputs> FragmentRunner::run_all(FragmentPlan::Split& split, Timestamp read_ts) {
+Result<FragmentRunner::Outputs> FragmentRunner::run_all(Timestamp read_ts) {
   const auto check = [this] { return settings_.lock_limits.interrupted ? interruption() : Result<void>{}; };
   Outputs outputs;
-  for (FragmentPlan::Select& select : split.selects) {
+  for (FragmentPlan::Select& select : split_->selects) {
     const auto fragments = fragments_of(select, read_ts);
     if (!fragments) return std::unexpected(fragments.error());
     outputs.push_back(std::make_shared<FragmentOutput>(fragments->size()));
@@ -158,21 +110,17 @@ Result<FragmentRunner::Outputs> FragmentRunner::run_all(FragmentPlan::Split& spl
 
 SqlResult<std::optional<BoundPlan>> FragmentRunner::run() {
   RouteLog* const log = txn_.route_log();
-  const auto unsplit = [&](const std::string& why) {
-    if (log != nullptr) log->unsplit = why;
-    return std::nullopt;
-  };
-  if ((log == nullptr && workers_->count(!txn_->only_reads()) < 2) || !reads_large_table()) return std::nullopt;
-  const FragmentPlan::Choice split = choose();
-  if (!split) return unsplit(split.error());
-  const Table* const driver = (*split)->selects.front().split.column.table;
+  const Table* const driver = split_->selects.front().split.column.table;
   const auto read_ts = txn_->fix_snapshot(driver->group ? nullptr : driver);
   if (!read_ts) return errors_.of_store(read_ts.error());
-  auto outputs = run_all(**split, *read_ts);
+  auto outputs = run_all(*read_ts);
   if (auto goes_on = progress_.check_interrupt(); !goes_on) return std::unexpected(goes_on.error());
-  if (!outputs) return unsplit(outputs.error().message);  // FR5
+  if (!outputs) {  // FR5
+    if (log != nullptr) log->unsplit = outputs.error().message;
+    return std::nullopt;
+  }
   for (size_t i = 0; i < outputs->size(); ++i) {
-    const optimize::SplitSelect& select = (*split)->selects[i].split;
+    const optimize::SplitSelect& select = split_->selects[i].split;
     const auto parts = (*outputs)[i]->parts();
     for (size_t number = 0; FragmentOutput::Part & part : parts) {
       if (auto added = txn_->add_reads(select.tables, std::move(part.summary.reads)); !added)
@@ -183,18 +131,15 @@ SqlResult<std::optional<BoundPlan>> FragmentRunner::run() {
       log->fragments.back().result = {part.gateway, part.pairs, part.bytes, part.summary.rows_examined};
     }
   }
-  const auto kept = std::make_shared<std::pair<std::shared_ptr<FragmentPlan::Split>, Outputs>>(*split, *std::move(outputs));
-  work_.optimizer().choose((*split)->merge, {bound_.values});
+  const auto kept = std::make_shared<std::pair<std::shared_ptr<FragmentPlan::Split>, Outputs>>(split_, *std::move(outputs));
+  work_.optimizer().choose(split_->merge, {bound_.values});
   work_.tables().expect_other_values(true);
   work_.tables().reads_for_one_query(false);
-  return BoundPlan{std::shared_ptr<Plan>{kept, &(*split)->merge}, bound_.values};
+  return BoundPlan{std::shared_ptr<Plan>{kept, &split_->merge}, bound_.values};
 }
 
 void FragmentRunner::explain(RouteLog& log) {
-  if (workers_ == nullptr || !plan_.may_have_fragments() || !reads_large_table()) return;
-  const FragmentPlan::Choice split = choose();
-  if (!split) return void(log.unsplit = split.error());
-  for (const FragmentPlan::Select& select : (*split)->selects) {
+  for (const FragmentPlan::Select& select : split_->selects) {
     const auto fragments = fragments_of(select, {});
     if (!fragments) return log.fragments.clear(), void(log.unsplit = fragments.error().message);
     for (size_t number = 0; number < fragments->size(); ++number)

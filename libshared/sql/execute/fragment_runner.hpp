@@ -6,37 +6,32 @@
 #include <string>
 #include <vector>
 
-#include "sql/execute/execution_context.hpp"
-#include "sql/execute/fragment_plan.hpp"
+#include "sql/execute/way_chooser.hpp"
 
 namespace ddb::sql {
 
-/// Made for one run of a query that the nodes cannot answer by themselves.
+/// Made for one run of a query for which way_chooser.hpp has chosen fragments. Borrows its arguments.
 class FragmentRunner : private ExecutionContext {
  public:
-  FragmentRunner(const ExecutionContext& context, const BoundPlan& bound, env::LockMode locks)
-      : ExecutionContext{context}, bound_{bound}, plan_{*bound.plan}, locks_{locks} {}
+  FragmentRunner(const ExecutionContext& context, const BoundPlan& bound, const InFragments& way)
+      : ExecutionContext{context}, bound_{bound}, split_{way.split}, statistics_{way.statistics} {}
 
   /// Runs the fragments, and returns the query that merges their rows. Its plan keeps these. nullopt: the query is to run unsplit.
   SqlResult<std::optional<BoundPlan>> run();
-  /// Notes what run() would do, or why it would do nothing. A query of small tables gets no note.
+  /// Notes what run() would do, or why it would do nothing.
   void explain(RouteLog& log);
 
  private:
   using Outputs = std::vector<std::shared_ptr<FragmentOutput>>;
 
-  bool reads_large_table();
-  const char* obstacle();
-  FragmentPlan::Choice choose();
   Result<std::vector<Value>> cut(const FragmentPlan::Select& select);
   Result<std::vector<Fragment>> fragments_of(const FragmentPlan::Select& select, Timestamp read_ts);
-  Result<Outputs> run_all(FragmentPlan::Split& split, Timestamp read_ts);
+  Result<Outputs> run_all(Timestamp read_ts);
 
   const BoundPlan& bound_;
-  Plan& plan_;
-  const env::LockMode locks_;
+  const std::shared_ptr<FragmentPlan::Split>& split_;
+  const optimize::StatisticsByTable& statistics_;
   FragmentWorkers* const workers_ = catalog_.workers();
-  optimize::StatisticsByTable statistics_;
 };
 
 /// FR3: equal for two sessions if a query of these tables means the same in both.

@@ -7,17 +7,14 @@
 namespace ddb::sql {
 
 SqlResult<std::shared_ptr<Plan>> InternalPlans::of(const std::string& sql, bool whole) {
-  const auto known = statements_.find(sql);
-  std::shared_ptr<Plan>* last = known == statements_.end() ? nullptr : &known->second;
-  for (; last != nullptr && *last != nullptr; last = &(*last)->next)
-    if (!(*last)->is_busy()) return *last;
+  if (const auto known = statements_.find(sql); known != statements_.end())
+    for (const std::shared_ptr<Plan>& plan : known->second)
+      if (!plan->is_busy()) return plan;
   tables_.expect_any();
-  auto plan = planner_.make_own(parse_statement(sql), whole);
-  if (!plan) return plan.error().position.reset(), plan;
-  (*plan)->source = {};  // its rows would be inserted by a statement whose privileges are checked
-  if (last != nullptr) return *last = *plan;
-  if (statements_.size() > plans_max) statements_.clear();
-  return statements_[sql] = *plan;
+  auto plan = planner_.make(parse_statement(sql), whole ? Author::executor : Author::row_change);
+  if (!plan) return plan.error().position.reset(), std::unexpected(std::move(plan.error()));
+  if (statements_.size() > plans_max && !statements_.contains(sql)) statements_.clear();
+  return statements_[sql].emplace_back(std::make_shared<Plan>(*std::move(plan)));
 }
 
 Result<std::shared_ptr<Plan>> InternalPlans::of_action(const ForeignKeyChecks::Change& change, bool within) {
@@ -30,12 +27,11 @@ Result<std::shared_ptr<Plan>> InternalPlans::of_action(const ForeignKeyChecks::C
   auto load = Query::prepare(db_, load_rows(change.child, change.where), true);
   auto main = Query::prepare(db_, within ? verb + where : verb, true);
   if (!load || !main) return std::unexpected((load ? main : load).error());
-  auto plan = std::make_shared<Plan>();
-  plan->kind = change.set.empty() ? StatementKind::erase : StatementKind::update;
-  plan->main = *std::move(main);
-  plan->load = *std::move(load);
-  plan->table = change.child.id;
-  plan->in_pieces = change.set.empty() && !has_firing_triggers(planner_.schema(), change.child.name);
+  const bool in_pieces = change.set.empty() && !has_firing_triggers(planner_.schema(), change.child.name);
+  Search search{.load = *std::move(load), .pieces = in_pieces ? Search::Pieces::staged : Search::Pieces::none};
+  auto plan = std::make_shared<Plan>(Plan{.kind = change.set.empty() ? StatementKind::erase : StatementKind::update,
+                                          .main = *std::move(main),
+                                          .body = TableChangePlan{.table = change.child.id, .rows = std::move(search)}});
   if (!within && actions_.size() > plans_max) actions_.clear();
   actions_.emplace(text, plan);
   return plan;

@@ -4,8 +4,9 @@
 #include <memory>
 #include <string>
 #include <unordered_map>
+#include <vector>
 
-#include "sql/execute/plan.hpp"
+#include "sql/execute/planner.hpp"
 #include "sql/read/read_table.hpp"
 
 namespace ddb::sql {
@@ -15,7 +16,7 @@ class InternalPlans {
  public:
   InternalPlans(sqlite3* db, Planner& planner, ReadTables& tables) : db_{db}, planner_{planner}, tables_{tables} {}
 
-  /// Returns a plan that is not running. `whole`: as for Planner::make_own(). Errors have no position.
+  /// Returns a plan that is not running. `whole`: false if it writes one row of a RowChange. Errors have no position.
   SqlResult<std::shared_ptr<Plan>> of(const std::string& sql, bool whole = false);
   /// Returns the plan of a foreign key's action on the child's stage. `within`: another change is running, so the stage also has rows
   /// that must stay as they are.
@@ -29,7 +30,8 @@ class InternalPlans {
   sqlite3* const db_;
   Planner& planner_;
   ReadTables& tables_;
-  std::unordered_map<std::string, std::shared_ptr<Plan>> statements_, actions_;  // by their text
+  std::unordered_map<std::string, std::vector<std::shared_ptr<Plan>>> statements_;  // by text; one for each run within another
+  std::unordered_map<std::string, std::shared_ptr<Plan>> actions_;
 };
 
 }  // namespace ddb::sql

@@ -8,6 +8,19 @@
 
 namespace ddb::sql {
 
+namespace {
+
+/// The queries that read tables, in the order that PlanVariants expects.
+std::vector<Query*> queries_of(Plan& plan) {
+  if (Search* const search = plan.search()) return {&search->load, &plan.main};
+  if (Insertion* const rows = plan.insertion(); rows != nullptr && rows->source) return {&rows->source->query};
+  if (const auto* const select = plan.as<SelectPlan>(); select != nullptr && select->totals)
+    return {&plan.main, &select->totals->probe()};
+  return {&plan.main};
+}
+
+}  // namespace
+
 Optimizer::Optimizer(sqlite3* db, ReadTables& tables, const Temporary& temporary, Statistics& statistics)
     : db_{db}, tables_{tables}, temporary_{temporary}, statistics_{statistics}, functions_{db} {
   optimize::add_prefix_function(db);
@@ -25,14 +38,10 @@ void Optimizer::choose(Plan& plan, const Run& run) {
   if (defines || (plan.variants && plan.variants->tables().empty())) return;
   const optimize::Names known = names();
   const optimize::Connection connection{db_, tables_, functions_, known};
-  if (!plan.variants) {
-    std::vector<Query*> queries{&plan.load, plan.source ? &plan.source : &plan.main};
-    if (plan.totals) queries.push_back(&plan.totals->probe());
-    plan.variants = std::make_shared<optimize::PlanVariants>(connection, queries, plan.changes(), plan.report_query());
-  }
+  if (!plan.variants)
+    plan.variants = std::make_shared<optimize::PlanVariants>(connection, queries_of(plan), plan.changes(), plan.report_query());
   update_statistics(*plan.variants, run);
   plan.variants->choose(connection, run.parameters);
-  plan.skips_totals = plan.variants->reads_extremes();
 }
 
 void Optimizer::update_statistics(optimize::PlanVariants& variants, const Run& run) {

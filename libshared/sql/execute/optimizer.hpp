@@ -10,6 +10,7 @@
 #include "sql/optimize/query_blocks.hpp"
 #include "sql/read/read_table.hpp"
 #include "sql/statistics/statistics.hpp"
+#include "sql/write/temporary.hpp"
 
 namespace ddb::sql {
 

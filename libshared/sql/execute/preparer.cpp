@@ -59,10 +59,10 @@ SqlError as_unsupported(SqlError error) {
 
 }  // namespace
 
-SqlResult<std::shared_ptr<Plan>> Preparer::plan(std::string_view sql) {
+SqlResult<std::shared_ptr<Plan>> Preparer::plan(std::string_view sql, const ParsedStatement* parsed) {
   if (const auto known = privileges_.follow_view_owners(); !known) return std::unexpected(to_sql_error(known.error()));
-  if (auto found = work_.planner().find(sql, work_.planner().view_paths())) return found;
-  return make_checked(parse_statement(sql));
+  if (const auto* const found = work_.planner().find(sql, work_.planner().view_paths())) return *found;
+  return parsed != nullptr ? make_checked(*parsed) : make_checked(parse_statement(sql));
 }
 
 bool Preparer::changes_shadow_table(const ParsedStatement& s) const {
@@ -77,12 +77,15 @@ SqlResult<std::shared_ptr<Plan>> Preparer::make_checked(const ParsedStatement& s
   if (auto may = needs_stage ? stack_.begin_nested_write() : SqlResult<void>{}; !may) return std::unexpected(may.error());
   auto may = authorize(s, work_.planner().view_paths());
   auto made = may ? make_unchecked(s) : make_with_policies(s, std::move(may.error()));
-  if (const auto& schema = work_.schema(); made && settings_.options.audit && schema->access && !schema->access->audited.empty())
-    (*made)->audited = privileges_.authorizer().used(s, schema, schema->access->audited, work_.planner().view_paths());
-  return made;
+  if (!made) return std::unexpected(std::move(made.error()));
+  if (const auto& schema = work_.schema(); settings_.options.audit && schema->access && !schema->access->audited.empty())
+    made->clearance.audited = privileges_.authorizer().used(s, schema, schema->access->audited, work_.planner().view_paths());
+  auto plan = std::make_shared<Plan>(*std::move(made));
+  work_.planner().keep(s.text, plan);
+  return plan;
 }
 
-SqlResult<std::shared_ptr<Plan>> Preparer::make_unchecked(const ParsedStatement& s) {
+SqlResult<Plan> Preparer::make_unchecked(const ParsedStatement& s) {
   if (may_need_any_view(s, *work_.schema()))
     if (auto created = work_.tables().create_all_views(); !created) return std::unexpected(to_sql_error(created.error()));
   MisleadingForms forms = work_.planner().forms_of(s);
@@ -94,24 +97,24 @@ SqlResult<std::shared_ptr<Plan>> Preparer::make_unchecked(const ParsedStatement&
     made = work_.planner().make(s);
   }
   if (!made) return made;
-  (*made)->forms = forms;
+  made->forms = forms;
   const ViewPath* const path = path_of_target(s, work_.planner().view_paths());
-  if (path != nullptr && path->has_check && (*made)->changes() && !(*made)->columns.empty()) (*made)->columns.pop_back();
+  if (path != nullptr && path->has_check && made->changes() && !made->columns.empty()) made->columns.pop_back();
   return made;
 }
 
-/// SE13. The plan is cached under the client's text.
-SqlResult<std::shared_ptr<Plan>> Preparer::make_with_policies(const ParsedStatement& s, SqlError refusal) {
+/// SE13.
+SqlResult<Plan> Preparer::make_with_policies(const ParsedStatement& s, SqlError refusal) {
   PolicyReader* const policies = settings_.options.policies;
   if (policies == nullptr || stack_.statement().has_truncate_privilege || !lacks_policies(refusal))
     return std::unexpected(std::move(refusal));
   const auto secured = privileges_.authorizer().secured(s, *policies);
   if (!secured) return std::unexpected(as_unsupported(secured.error()));
   auto made = make_unchecked(parse_statement(secured->sql));
-  if (!made) return made.error().position.reset(), made;
-  (*made)->secured = secured->table;
-  if (secured->has_check) (*made)->columns.pop_back();
-  return work_.planner().keep(s, *std::move(made));
+  if (!made) return made.error().position.reset(), std::move(made);
+  made->clearance.secured = secured->table;
+  if (secured->has_check) made->columns.pop_back();
+  return made;
 }
 
 SqlResult<void> Preparer::authorize(const ParsedStatement& s, const ViewPaths* paths) {
@@ -127,9 +130,7 @@ SqlResult<void> Preparer::authorize(const ParsedStatement& s, const ViewPaths* p
     return std::unexpected(as_unsupported(may.error()));
   if (may || may.error().sqlstate == "42501") return may;
   // The session's own connection has the better message. If it accepts the statement, nobody knows what that would read.
-  const auto made = make_unchecked(s);
-  work_.forget_checked_plans();
-  if (!made) return std::unexpected(made.error());
+  if (const auto made = make_unchecked(s); !made) return std::unexpected(made.error());
   const std::string message = "permission denied: cannot determine what the statement reads: " + may.error().error.message;
   return permission_error(
       {Code::refused, message, (*rights)->everything() ? "read the tables of its views" : "a superuser can run it", {}});
@@ -137,8 +138,8 @@ SqlResult<void> Preparer::authorize(const ParsedStatement& s, const ViewPaths* p
 
 SqlResult<BoundPlan> Preparer::bind(const Request& request) {
   if (const auto known = privileges_.follow_view_owners(); !known) return std::unexpected(to_sql_error(known.error()));
-  if (auto found = work_.planner().find(request.sql, work_.planner().view_paths()))
-    return bind(std::move(found), request.parameters);
+  if (const auto* const found = work_.planner().find(request.sql, work_.planner().view_paths()))
+    return bind(*found, request.parameters);
   if (request.is_fragment) return bind_fragment(request);
   if (request.parsed != nullptr) return bind_new(*request.parsed, request.parameters);
   return bind_new(parse_statement(request.sql), request.parameters);
@@ -148,10 +149,8 @@ SqlResult<BoundPlan> Preparer::bind(const Request& request) {
 SqlResult<BoundPlan> Preparer::bind_fragment(const Request& request) {
   const ParsedStatement s = parse_statement(request.sql);
   if (s.head.kind != StatementKind::select) return refuse(SqlState::general_error, "a fragment must be a query");
-  BoundPlan bound{std::make_shared<Plan>()};
+  BoundPlan bound{std::make_shared<Plan>(Plan{.body = PartPlan{}, .forms = work_.planner().forms_of(s)})};
   Plan& plan = *bound.plan;
-  plan.is_part = true;
-  plan.forms = work_.planner().forms_of(s);
   work_.tables().expect(plan.forms);
   auto query = Query::prepare(work_.db(), request.sql);
   if (!query) return std::unexpected(to_sql_error(query.error()));
@@ -181,7 +180,8 @@ std::optional<BoundPlan> Preparer::bind_literals(const ParsedStatement& s) {
   });
   if (!lifted) return std::nullopt;
   auto shared = plan(lifted->text);
-  if (!shared || !(*shared)->can_lift) return std::nullopt;  // an error must name its place in the client's text
+  const Insertion* const rows = shared ? (*shared)->insertion() : nullptr;
+  if (rows == nullptr || !rows->can_lift) return std::nullopt;  // an error must name its place in the client's text
   BoundPlan bound{.plan = *std::move(shared), .runs = lifted->values.size() / lifted->columns};
   bound.owned = std::move(lifted->values);
   bound.values.reserve(bound.owned.size());
@@ -194,7 +194,7 @@ SqlResult<BoundPlan> Preparer::bind(std::shared_ptr<Plan> plan, std::span<const 
   if (!values) return std::unexpected(values.error());
   const bool explains = txn_.is_traced() || plan->kind == StatementKind::explain;
   // A read of the past must not wait for leaders, which a sample does.
-  if (!plan->by_key)
+  if (plan->by_key() == nullptr)
     work_.optimizer().choose(*plan, {*values, explains, txn_->only_reads() ? nullptr : &settings_.lock_limits.interrupted});
   return BoundPlan{std::move(plan), *std::move(values)};
 }

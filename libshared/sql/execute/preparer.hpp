@@ -28,8 +28,8 @@ class Preparer {
            const ChangeCounters& counters, Privileges& privileges)
       : settings_{settings}, work_{work}, txn_{txn}, stack_{stack}, counters_{counters}, privileges_{privileges} {}
 
-  /// Finds or makes the plan of a query or change. Errors: SQLite's, and 42501.
-  SqlResult<std::shared_ptr<Plan>> plan(std::string_view sql);
+  /// Finds or makes the plan of a query or change. `parsed`: as in a Request. Errors: SQLite's, and 42501.
+  SqlResult<std::shared_ptr<Plan>> plan(std::string_view sql, const ParsedStatement* parsed = nullptr);
   /// Plans the request, and binds it.
   SqlResult<BoundPlan> bind(const Request& request);
   /// Borrows the parameters, and has the optimizer choose for them. 07001: they do not fit the statement.
@@ -42,8 +42,8 @@ class Preparer {
  private:
   SqlResult<BoundPlan> bind_fragment(const Request& request);
   SqlResult<std::shared_ptr<Plan>> make_checked(const ParsedStatement& s);
-  SqlResult<std::shared_ptr<Plan>> make_unchecked(const ParsedStatement& s);
-  SqlResult<std::shared_ptr<Plan>> make_with_policies(const ParsedStatement& s, SqlError refusal);
+  SqlResult<Plan> make_unchecked(const ParsedStatement& s);
+  SqlResult<Plan> make_with_policies(const ParsedStatement& s, SqlError refusal);
   SqlResult<BoundPlan> bind_new(const ParsedStatement& s, std::span<const Parameter> parameters);
   std::optional<BoundPlan> bind_literals(const ParsedStatement& s);
 

@@ -303,14 +303,14 @@ SqlResult<void> Privileges::check_waivers(Plan& plan, std::string_view sql) {
   Waivers waivers;
   if (!settings_.foreign_keys) waivers.foreign_keys = settings_.keys_waived_by;
   if (!work_.stages().uses_triggers()) waivers.triggers = settings_.triggers_waived_by;
-  if (!waivers.need_rights() || waivers == plan.waivers || plan.kind > StatementKind::erase) return {};
+  if (!waivers.need_rights() || waivers == plan.clearance.waivers || plan.kind > StatementKind::erase) return {};
   const auto of_keys = rights_of(settings_.keys_waived_by), of_triggers = rights_of(settings_.triggers_waived_by);
   if (!of_keys || !of_triggers) return std::unexpected(to_sql_error((of_keys ? of_triggers : of_keys).error()));
   if (!of_keys->everything() || !of_triggers->everything()) {
     const Authorizer::Waiving by{waivers.foreign_keys ? &*of_keys : nullptr, waivers.triggers ? &*of_triggers : nullptr};
     if (auto may = authorizer().permits_waivers(parse_statement(sql), work_.schema(), by); !may) return may;
   }
-  plan.waivers = waivers;
+  plan.clearance.waivers = waivers;
   return {};
 }
 

@@ -7,6 +7,7 @@
 
 #include "sql/execute/batch_runner.hpp"
 #include "sql/execute/fragment_runner.hpp"
+#include "sql/execute/way_chooser.hpp"
 #include "sql/read/route.hpp"
 
 namespace ddb::sql {
@@ -48,12 +49,17 @@ class HeldBack final : public RowSink {
   bool has_overflowed_ = false;
 };
 
+Result<void> tell_columns(const Plan& plan, RowSink& sink) {
+  return plan.columns.empty() ? Result<void>{} : sink.columns(plan.columns);
+}
+
 }  // namespace
 
 SqlResult<Outcome> QueryRunner::run(const BoundPlan& bound, env::LockMode locks, RowSink& sink) {
   const bool has_calls = bound.plan->calls || work_.triggers().is_part(stack_.is_nested());
   if (has_calls) return run_with_calls(bound, locks, sink);
-  return !bound.plan->by_key && txn_->reuses_snapshot() ? run_held_back(bound, locks, sink) : run_plain(bound, locks, sink);
+  return bound.plan->by_key() == nullptr && txn_->reuses_snapshot() ? run_held_back(bound, locks, sink)
+                                                                    : run_plain(bound, locks, sink);
 }
 
 /// P16: any read may find that an earlier one is outdated.
@@ -75,7 +81,7 @@ SqlResult<Outcome> QueryRunner::run_with_calls(const BoundPlan& whole, env::Lock
   const Restore checks{frame.check_unique, true};
   const auto schema = txn_.present_schema();  // a function may replace it
   const WriteBuffer::Mark mark = txn_->buffer().mark();
-  HeldBack held{sink, whole.plan->has_marked_calls ? 100'000U : 100U,
+  HeldBack held{sink, whole.plan->calls && whole.plan->calls->has_marked_calls ? 100'000U : 100U,
                 [&frame] { return frame.marked->may_stop = false, Result<void>{}; }};
   SqlResult<Outcome> outcome;
   auto stepped = calls_.step_with_calls({whole.plan, whole.values}, [&](const BoundPlan& bound) -> SqlResult<void> {
@@ -97,51 +103,68 @@ SqlResult<Outcome> QueryRunner::run_with_calls(const BoundPlan& whole, env::Lock
 
 SqlResult<Outcome> QueryRunner::run_plain(const BoundPlan& bound, env::LockMode locks, RowSink& sink) {
   Plan& plan = *bound.plan;
-  if (plan.variants == nullptr) return run_by_rows(bound, locks, sink);
+  auto* const select = plan.as<SelectPlan>();
+  const int64_t rowid = counters_.values().last_insert_rowid;
   const uint64_t& examined = settings_.lock_limits.counts.rows_examined;
   const uint64_t before = examined;
-  const auto remainder = BatchRunner{*this, bound, locks}.run(may_suspend());
-  if (!remainder) return std::unexpected(remainder.error());
-  auto outcome = run_by_rows(*remainder ? **remainder : bound, locks, sink);
-  if (outcome && !is_suspended()) plan.examined_max = std::max(plan.examined_max.value_or(0), examined - before);
-  return outcome;
+  // Only the cursors of read tables can lock, read the past, report their route and be suspended.
+  const bool by_key = select != nullptr && select->by_key && locks == env::LockMode::none && !txn_->only_reads() &&
+                      !txn_.is_traced() && (!cursor_ || txn_.is_one_statement());
+  const auto key = by_key ? select->by_key->key(bound.values) : std::nullopt;
+  auto rows = key ? read_by_key(plan, *key, sink) : run_any_way(bound, locks, sink);
+  if (!rows) return std::unexpected(std::move(rows.error()));
+  if (plan.variants && select != nullptr && !is_suspended())
+    select->examined_max = std::max(select->examined_max.value_or(0), examined - before);
+  return Outcome{{plan.kind, plan.tag, *rows, 0, rowid}};
 }
 
-SqlResult<Outcome> QueryRunner::run_by_rows(const BoundPlan& bound, env::LockMode locks, RowSink& sink) {
-  const Plan& plan = *bound.plan;
-  const auto totals = read_totals(bound);
-  if (!totals) return std::unexpected(totals.error());
-  if (*totals == nullptr && plan.may_have_fragments() && catalog_.workers() != nullptr) {
-    const auto merge = FragmentRunner{*this, bound, locks}.run();
-    // SQLite forgets an interrupt that came during a wait.
-    if (auto goes_on = merge ? progress_.check_interrupt() : std::unexpected(merge.error()); !goes_on)
-      return std::unexpected(goes_on.error());
-    if (*merge) return run_by_rows(**merge, locks, sink);
+/// Tries the ways in turn, until one does not decline. Returns the number of rows.
+SqlResult<uint64_t> QueryRunner::run_any_way(const BoundPlan& bound, env::LockMode locks, RowSink& sink) {
+  WayChooser chooser{*this, bound, locks, may_suspend() ? WayChooser::Purpose::cursor : WayChooser::Purpose::run,
+                     txn_.route_log()};
+  for (;;) {
+    const Way way = chooser.next();
+    // SQLite forgets an interrupt that came during a wait for statistics.
+    if (auto goes_on = progress_.check_interrupt(); !goes_on) return std::unexpected(goes_on.error());
+    if (const auto* const rows = std::get_if<ByRows>(&way)) return stream_rows(bound, rows->first, sink);
+    if (const auto* const sums = std::get_if<ByTotals>(&way)) {
+      const auto taken = read_totals(bound, *sums->totals);
+      if (!taken) return std::unexpected(taken.error());
+      if (*taken) return stream_totals(bound, *sums->totals, sink);
+      continue;
+    }
+    const auto* const batches = std::get_if<InBatches>(&way);
+    const auto merge = batches != nullptr ? BatchRunner{*this, bound}.run(batches->report)
+                                          : FragmentRunner{*this, bound, std::get<InFragments>(way)}.run();
+    if (!merge) return std::unexpected(merge.error());
+    if (*merge) return stream_rows(**merge, nullptr, sink);
   }
-  const auto outcome_with = [&, rowid = counters_.values().last_insert_rowid](uint64_t rows) {
-    return SqlResult<Outcome>{Outcome{{plan.kind, plan.tag, rows, 0, rowid}}};
-  };
-  if (auto taken = plan.columns.empty() ? Result<void>{} : sink.columns(plan.columns); !taken)
-    return std::unexpected(to_sql_error(taken.error()));
-  // Only the cursors of read tables can lock, read the past, report their route and be suspended.
-  const bool by_key = plan.by_key && locks == env::LockMode::none && !txn_->only_reads() && !txn_.is_traced() &&
-                      (!cursor_ || txn_.is_one_statement());
-  if (const auto key = by_key ? plan.by_key->key(bound.values) : std::nullopt) {
-    const auto found = read_by_key(*plan.by_key, *key, sink);
-    return found ? outcome_with(*found) : std::unexpected(found.error());
-  }
-  const Query& query = *totals != nullptr ? **totals : plan.main;
-  stepper_.bind(query, bound);
-  const auto pausing = cursor_ && *totals == nullptr && !plan.calls ? cursor_->rows.lock() : nullptr;
-  std::unique_ptr<const Query, void (*)(const Query*)> guard{&query, [](const Query* stepped) { stepped->reset(); }};
-  if (plan.first) work_.tables().read_first(first_read(bound));
+}
+
+SqlResult<uint64_t> QueryRunner::stream_totals(const BoundPlan& bound, TotalsQuery& totals, RowSink& sink) {
+  if (auto told = tell_columns(*bound.plan, sink); !told) return std::unexpected(to_sql_error(told.error()));
+  const ResetGuard guard{totals.merge()};
+  stepper_.bind(totals.merge(), bound);
   uint64_t count = 0;
-  const auto ended = stream(query, sink, count, pausing.get());
-  if (plan.first) work_.tables().read_first(std::nullopt);
+  if (const auto ended = stream(totals.merge(), sink, count, nullptr); !ended) return std::unexpected(ended.error());
+  totals.forget();
+  return count;
+}
+
+/// Steps Plan::main to its end, or until a cursor's rows are full. `first` may be nullptr.
+SqlResult<uint64_t> QueryRunner::stream_rows(const BoundPlan& bound, const FirstQuery* first, RowSink& sink) {
+  const Plan& plan = *bound.plan;
+  if (auto told = tell_columns(plan, sink); !told) return std::unexpected(to_sql_error(told.error()));
+  stepper_.bind(plan.main, bound);
+  const auto pausing = cursor_ && !plan.calls ? cursor_->rows.lock() : nullptr;
+  std::unique_ptr<const Query, void (*)(const Query*)> guard{&plan.main, [](const Query* stepped) { stepped->reset(); }};
+  if (first != nullptr) work_.tables().read_first(first_read(bound, *first));
+  uint64_t count = 0;
+  const auto ended = stream(plan.main, sink, count, pausing.get());
+  if (first != nullptr) work_.tables().read_first(std::nullopt);
   if (!ended) return std::unexpected(ended.error());
   if (!*ended) (void)guard.release(), suspend(bound.plan);
-  else if (plan.totals) plan.totals->forget();
-  return outcome_with(count);
+  return count;
 }
 
 OwnedRows QueryRunner::explain_parts(const Request& request) {
@@ -151,22 +174,28 @@ OwnedRows QueryRunner::explain_parts(const Request& request) {
   const auto bound = preparer_.bind({s.text.substr(s.tokens[query].offset), request.parameters});
   if (!bound) return {};
   RouteLog log;
-  const env::LockMode locks = request.options.locks;
-  if (!BatchRunner{*this, *bound, locks}.explain(log)) FragmentRunner{*this, *bound, locks}.explain(log);
-  if (bound->plan->totals && work_.uses(Mechanism::fragment_costs) && !log.fragments.empty()) {
+  WayChooser chooser{*this, *bound, request.options.locks, WayChooser::Purpose::explain, &log};
+  Way way = chooser.next();
+  const bool adds_up = std::holds_alternative<ByTotals>(way);
+  if (adds_up) way = chooser.next();
+  if (const auto* const batches = std::get_if<InBatches>(&way)) BatchRunner::explain(*batches->report, log);
+  if (const auto* const fragments = std::get_if<InFragments>(&way)) FragmentRunner{*this, *bound, *fragments}.explain(log);
+  if (adds_up && !log.fragments.empty()) {
     log.fragments.clear();
     log.unsplit = "the nodes add it up, unless they meet floats or too many groups";
   }
   return added_plan_rows(log);
 }
 
-SqlResult<uint64_t> QueryRunner::read_by_key(ByKey& plan, const Bytes& key, RowSink& sink) {
+SqlResult<uint64_t> QueryRunner::read_by_key(const Plan& plan, const Bytes& key, RowSink& sink) {
+  if (auto told = tell_columns(plan, sink); !told) return std::unexpected(to_sql_error(told.error()));
+  ByKey& by_key = *plan.by_key();
   Reader& reader = txn_->reader();
-  const auto value = txn_.is_one_statement() && !stack_.is_nested() ? reader.get_now(key) : reader.get_cells(key, plan.cells());
+  const auto value = txn_.is_one_statement() && !stack_.is_nested() ? reader.get_now(key) : reader.get_cells(key, by_key.cells());
   if (!value) return errors_.of_store(value.error());
   if (auto goes_on = progress_.check_interrupt(); !goes_on) return std::unexpected(goes_on.error());
   if (!*value) return 0;
-  const auto row = plan.selected(key, **value);
+  const auto row = by_key.selected(key, **value);
   if (auto taken = row ? sink.row(*row) : std::unexpected(row.error()); !taken)
     return std::unexpected(to_sql_error(taken.error()));
   return 1;
@@ -197,28 +226,25 @@ SqlResult<bool> QueryRunner::stream(const Query& query, RowSink& sink, uint64_t&
   }
 }
 
-std::optional<FirstRead> QueryRunner::first_read(const BoundPlan& bound) {
-  const auto& [rows, constants] = *bound.plan->first;
+std::optional<FirstRead> QueryRunner::first_read(const BoundPlan& bound, const FirstQuery& first) {
+  const auto& [rows, constants] = first;
   const ResetGuard guard{constants};
   stepper_.bind(constants, bound);
   auto selection = constants.step() == SQLITE_ROW ? rows.selection(constants) : std::nullopt;
   return selection ? std::optional{FirstRead{rows.table, *std::move(selection)}} : std::nullopt;
 }
 
-SqlResult<const Query*> QueryRunner::read_totals(const BoundPlan& bound) {
-  TotalsQuery* const totals =
-      bound.plan->skips_totals || !work_.uses(Mechanism::fragment_costs) ? nullptr : bound.plan->totals.get();
-  if (totals == nullptr) return nullptr;
-  auto read = totals->start([&](const Query& query) { stepper_.bind(query, bound); });
-  if (!read) return nullptr;
-  stepper_.bind(totals->probe(), bound);
+SqlResult<bool> QueryRunner::read_totals(const BoundPlan& bound, TotalsQuery& totals) {
+  auto read = totals.start([&](const Query& query) { stepper_.bind(query, bound); });
+  if (!read) return false;
+  stepper_.bind(totals.probe(), bound);
   work_.tables().read_totals(&*read);
-  const auto probed = stepper_.finish(totals->probe());
+  const auto probed = stepper_.finish(totals.probe());
   work_.tables().read_totals(nullptr);
   if (!probed) return std::unexpected(probed.error());
-  const auto taken = totals->take(*std::move(read));
+  const auto taken = totals.take(*std::move(read));
   if (!taken) return std::unexpected(to_sql_error(taken.error()));
-  return *taken ? &totals->merge() : nullptr;
+  return *taken;
 }
 
 std::span<const Parameter> QueryRunner::open_cursor(const std::shared_ptr<PausingRows>& rows,

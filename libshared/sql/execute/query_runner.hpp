@@ -30,8 +30,8 @@ class QueryRunner : private ExecutionContext {
 
   /// Streams the rows to `sink`. A query that calls functions leaves its first rows in the outcome instead.
   SqlResult<Outcome> run(const BoundPlan& bound, env::LockMode locks, RowSink& sink);
-  /// Has the ranges compute the plan's totals, and returns the query that merges them; nullptr: the plan needs the rows themselves.
-  SqlResult<const Query*> read_totals(const BoundPlan& bound);
+  /// Has the ranges compute the totals, which TotalsQuery::merge() then returns. False: the query needs the rows themselves.
+  SqlResult<bool> read_totals(const BoundPlan& bound, TotalsQuery& totals);
   /// Returns the rows that follow those of SQLite if the request is an EXPLAIN QUERY PLAN.
   OwnedRows explain_parts(const Request& request);
 
@@ -52,10 +52,12 @@ class QueryRunner : private ExecutionContext {
   SqlResult<Outcome> run_with_calls(const BoundPlan& whole, env::LockMode locks, RowSink& sink);
   SqlResult<Outcome> run_held_back(const BoundPlan& bound, env::LockMode locks, RowSink& sink);
   SqlResult<Outcome> run_plain(const BoundPlan& bound, env::LockMode locks, RowSink& sink);
-  SqlResult<Outcome> run_by_rows(const BoundPlan& bound, env::LockMode locks, RowSink& sink);
-  SqlResult<uint64_t> read_by_key(ByKey& plan, const Bytes& key, RowSink& sink);
+  SqlResult<uint64_t> run_any_way(const BoundPlan& bound, env::LockMode locks, RowSink& sink);
+  SqlResult<uint64_t> stream_totals(const BoundPlan& bound, TotalsQuery& totals, RowSink& sink);
+  SqlResult<uint64_t> stream_rows(const BoundPlan& bound, const FirstQuery* first, RowSink& sink);
+  SqlResult<uint64_t> read_by_key(const Plan& plan, const Bytes& key, RowSink& sink);
   SqlResult<bool> stream(const Query& query, RowSink& sink, uint64_t& count, PausingRows* pausing);
-  std::optional<FirstRead> first_read(const BoundPlan& bound);
+  std::optional<FirstRead> first_read(const BoundPlan& bound, const FirstQuery& first);
   void suspend(const std::shared_ptr<Plan>& plan);
 
   RoutineCalls& calls_;

@@ -19,6 +19,8 @@ std::unexpected<SqlError> changed_own_query() {
   return refuse_nested("a function has changed the catalog rows that decide its own call", "call it from a block of PL/pgSQL");
 }
 
+bool has_ahead(const Plan& plan) { return plan.calls && plan.calls->ahead; }
+
 void raise_in_trigger(sqlite3_context* context, int count, sqlite3_value** values) {
   Workspace::owner_of<StackFrame>(context).raise = static_cast<Raise>(sqlite3_value_int(values[0]));
   const auto* const message = count > 1 ? reinterpret_cast<const char*>(sqlite3_value_text(values[1])) : nullptr;
@@ -107,18 +109,19 @@ std::optional<SqlResult<Value>> RoutineCalls::marked_call(std::vector<ValueView>
 
 /// Computes each pg_ahead() by itself, so that no cursor is open when a function changes the schema.
 SqlResult<BoundPlan> RoutineCalls::call_ahead(BoundPlan bound) {
-  if (!bound.plan->ahead) return bound;
+  if (!has_ahead(*bound.plan)) return bound;
   const size_t given = bound.plan->parameters.size();
-  for (auto held = bound.plan; held->ahead; held = bound.plan) {
+  for (auto held = bound.plan; has_ahead(*held); held = bound.plan) {
+    const RoutineUse& calls = *held->calls;
     {
       const CallStack::Reading reading{stack_, *held};
       const Restore is_running{held->is_running, true};
-      const ResetGuard guard{held->ahead};
-      stepper_.bind(held->ahead, bound);
-      if (progress_.step(held->ahead) != SQLITE_ROW) return errors_.of_step();
-      bound.owned.push_back(codec::to_owned(held->ahead.column(0)));
+      const ResetGuard guard{calls.ahead};
+      stepper_.bind(calls.ahead, bound);
+      if (progress_.step(calls.ahead) != SQLITE_ROW) return errors_.of_step();
+      bound.owned.push_back(codec::to_owned(calls.ahead.column(0)));
     }
-    auto rest = work_.internal_plans().of(held->behind);  // the privileges were checked for the whole query
+    auto rest = work_.internal_plans().of(calls.behind);  // the privileges were checked for the whole query
     if (!rest) return std::unexpected(rest.error());
     bound.plan = *std::move(rest);
     bound.values.resize(given);
@@ -135,7 +138,8 @@ SqlResult<void> RoutineCalls::step_with_calls(BoundPlan bound, const Step& step)
   MarkedCalls marked;
   const Restore current{stack_.frame().marked, &marked};
   for (;;) {
-    marked.may_stop = !stack_.frame().pins_schema && rest->plan->has_cursors && !rest->plan->behind.empty();
+    const std::optional<RoutineUse>& calls = rest->plan->calls;
+    marked.may_stop = !stack_.frame().pins_schema && calls && calls->has_cursors && !calls->behind.empty();
     marked.nested_writes = stack_.nested_writes();
     for (auto& [number, made] : marked.made) made.is_due = true;
     auto stepped = [&] {
@@ -150,7 +154,7 @@ SqlResult<void> RoutineCalls::step_with_calls(BoundPlan bound, const Step& step)
     std::vector<ValueView> arguments;
     for (const Value& value : wanted.arguments) arguments.push_back(codec::to_view(value));
     auto result = call(arguments, false);
-    auto again = result ? work_.internal_plans().of(rest->plan->behind) : std::unexpected(result.error());
+    auto again = result ? work_.internal_plans().of(calls->behind) : std::unexpected(result.error());
     if (!again) return std::unexpected(again.error());
     wanted.result = *std::move(result);
     rest->plan = *std::move(again);

@@ -32,15 +32,18 @@ class RowByRow : private TriggerContext {
     const auto done = change_.event == Event::insert && !interleaves() ? insert_all() : each_row();
     stack_.leave_stage();
     stack_.frame().defers_actions = acted;
-    if (!done && !plan_.rows) stack_.statement().rows_before_failure = changed_;  // as on the stage, which it stands in for
+    if (!done && !programs_.each_row)
+      stack_.statement().rows_before_failure = changed_;  // as on the stage, which it stands in for
     return done ? SqlResult<int64_t>{changed_} : std::unexpected(done.error());
   }
 
  private:
   /// Rows are written while the source runs. A scan of a temporary table would come to them, because it has no snapshot.
   bool interleaves() const {
+    const auto& planned = programs_.each_row;
     // Without an open cursor the BEFORE triggers can change the schema (RT5).
-    const bool calls = plan_.source_calls && (!plan_.fires_before || stack_.statement().effects.routines_use_rows);
+    const bool calls =
+        planned && planned->source_calls && (!planned->fires_before || stack_.statement().effects.routines_use_rows);
     return (calls || change_.has_late_values) && !plan_.reads_temporary && change_.target != Target::temporary;
   }
   bool is_stored() const { return change_.target == Target::table; }
@@ -109,7 +112,7 @@ class RowByRow : private TriggerContext {
   /// A function in the source sees the rows that were written before its call. Without one, all rows are locked together.
   SqlResult<void> each_row() {
     const bool locks = is_stored() && change_.event != Event::insert;
-    const Restore needs_snapshot{stack_.frame().needs_snapshot, stack_.frame().needs_snapshot || locks || plan_.claims};
+    const Restore needs_snapshot{stack_.frame().needs_snapshot, stack_.frame().needs_snapshot || locks || staging_.claims};
     if (interleaves())
       return scan([] {},
                   [&](Values row) -> SqlResult<void> {
@@ -129,8 +132,8 @@ class RowByRow : private TriggerContext {
 
   SqlResult<void> insert_all() {
     return each_piece(false, [&](OwnedRows& rows) {
-      const Restore needs_snapshot{stack_.frame().needs_snapshot, stack_.frame().needs_snapshot || plan_.claims};
-      auto done = plan_.claims && is_stored() && rows.size() > 1 ? look_up_conflicts(rows) : SqlResult<void>{};
+      const Restore needs_snapshot{stack_.frame().needs_snapshot, stack_.frame().needs_snapshot || staging_.claims};
+      auto done = staging_.claims && is_stored() && rows.size() > 1 ? look_up_conflicts(rows) : SqlResult<void>{};
       for (auto row = rows.begin(); done && row != rows.end(); ++row) done = insert(std::move(*row));
       return done;
     });
@@ -150,7 +153,7 @@ class RowByRow : private TriggerContext {
     }
     if (!done && done.error().error.cause == Cause::ends_dry_pass) done = {};
     settings_.announce(TriggerPass::changes);
-    const bool draws = !plan_.rows;  // no program runs between the rows, which might draw rowids itself
+    const bool draws = !programs_.each_row;  // no program runs between the rows, which might draw rowids itself
     return done ? errors_.checked(work_.stages().resolve_claims(draws)) : done;
   }
 
@@ -178,7 +181,7 @@ class RowByRow : private TriggerContext {
       if ((*plan)->main.step() != SQLITE_ROW) return errors_.of_step();
       for (int i = 0; const size_t place : change_.defaulted) row[place] = codec::to_owned((*plan)->main.column(i++));
     }
-    if (!is_stored() || !plan_.triggers || !plan_.triggers->has_for_rows(Timing::before, Event::insert)) return {};
+    if (!is_stored() || !programs_.triggers || !programs_.triggers->has_for_rows(Timing::before, Event::insert)) return {};
     if (auto same = check_table(); !same) return same;
     const Table& table = work_.schema()->tables.at(change_.table);
     if (!lacks_key(table, row) || has_given_key()) return {};
@@ -211,16 +214,16 @@ class RowByRow : private TriggerContext {
           SqlError{{Code::refused, "table " + change_.relation + " was altered while a statement changed its rows", {}, {}},
                    "55006",
                    std::nullopt});
-    return errors_.checked(work_.stages().prepare(table->second.name, plan_.claims));
+    return errors_.checked(work_.stages().prepare(table->second.name, staging_.claims));
   }
 
-  bool has_bodies() const { return plan_.triggers && !plan_.triggers->bodies.empty(); }
+  bool has_bodies() const { return programs_.triggers && !programs_.triggers->bodies.empty(); }
 
   /// `row`: by places. `found`: as of the source, or empty. False: a trigger skips the row.
   SqlResult<bool> fire(Event event, std::span<const Value> found, Values& row) {
     if (auto may = progress_.count_rows(1); !may) return std::unexpected(may.error());
-    if (!has_bodies() && (!plan_.triggers || !plan_.triggers->has_for_rows(Timing::before, event))) return true;
-    ProgramTriggers::Change change{.triggers = plan_.triggers, .event = event, .assigned = plan_.assigned};
+    if (!has_bodies() && (!programs_.triggers || !programs_.triggers->has_for_rows(Timing::before, event))) return true;
+    ProgramTriggers::Change change{.triggers = programs_.triggers, .event = event, .assigned = programs_.assigned};
     if (event != Event::insert) {
       const auto old_row = found.subspan(change_.identity.size(), change_.columns.size());
       change.old_row.assign(old_row.begin(), old_row.end());
@@ -239,7 +242,7 @@ class RowByRow : private TriggerContext {
   SqlResult<bool> fire_bodies(Timing timing, ProgramTriggers::Change& change) {
     if (!has_bodies()) return true;
     const bool upserts = change.event != change_.event;
-    change.assigned = plan_.assigned;
+    change.assigned = programs_.assigned;
     TriggerBodies bodies{*this, change, change_.columns, upserts ? std::string_view{" OR ABORT"} : change_.policy};
     auto goes_on = bodies.fire(timing);
     if (!upserts) changed_ += bodies.changed_instead();
@@ -333,7 +336,7 @@ class RowByRow : private TriggerContext {
   }
 
   SqlResult<void> return_only(std::span<const Value> row) {
-    if (!has_bodies() || plan_.triggers->has_for_rows(Timing::before, change_.event)) ++changed_;
+    if (!has_bodies() || programs_.triggers->has_for_rows(Timing::before, change_.event)) ++changed_;
     return change_.returning.empty() ? SqlResult<void>{} : compute_returning(row);
   }
 
@@ -367,10 +370,9 @@ class RowByRow : private TriggerContext {
     if (auto same = check_table(); !same) return std::unexpected(same.error());
     auto plan = work_.internal_plans().of(text);
     if (!plan || !is_stored()) return plan;
-    if (auto begun = stack_.enter_stage(plan_.claims); !begun) return std::unexpected(to_sql_error(begun.error()));
+    if (auto begun = stack_.enter_stage(staging_.claims); !begun) return std::unexpected(to_sql_error(begun.error()));
     work_.tables().expect_other_values(true);
-    work_.stages().lock_claims(plan_.only_ignores ? env::LockMode::key_share : env::LockMode::no_key_update,
-                               stack_.statement().locks_found_rows);
+    work_.stages().lock_claims(staging_.claim_mode(), stack_.statement().locks_found_rows);
     return plan;
   }
 
@@ -400,7 +402,7 @@ class RowByRow : private TriggerContext {
     auto done = store(event, places, row, found, pages, is_late ? &returned : plan_.columns.empty() ? nullptr : &returned_);
     auto written = std::exchange(work_.triggers().statement().written, std::nullopt);
     if (done && !returned.empty()) done = compute_returning(returned.front());
-    if (done && plan_.triggers && plan_.triggers->tests_each_row(event)) done = work_.triggers().test_conditions();
+    if (done && programs_.triggers && programs_.triggers->tests_each_row(event)) done = work_.triggers().test_conditions();
     if (!done || !written || written->event != event) return done;
     const auto fired = fire_bodies(Timing::after, *written);
     return fired ? SqlResult<void>{} : std::unexpected(fired.error());
@@ -421,8 +423,9 @@ class RowByRow : private TriggerContext {
     SqlResult<void> done = pages ? page_in({found.begin(), found.end()}) : SqlResult<void>{};
     if (event == Event::update && is_stored() && !pages && !was_in_stage) {
       const SnapshotReads present{work_.tables(), nullptr};
-      bind((*plan)->load, row, places, identity);
-      done = stepper_.finish((*plan)->load);
+      const Query& load = (*plan)->search()->load;
+      bind(load, row, places, identity);
+      done = stepper_.finish(load);
     }
     if (!done) return done;
     const SnapshotReads reads{work_.tables(), stack_.frame().snapshot};
@@ -441,6 +444,8 @@ class RowByRow : private TriggerContext {
 
   const BoundPlan& bound_;
   const Plan& plan_;
+  const ChangePrograms& programs_{*plan_.programs()};
+  const Staging staging_ = plan_.staging() != nullptr ? *plan_.staging() : Staging{};
   const RowChange& change_;
   OwnedRows& returned_;
   std::shared_ptr<const Schema> schema_;  // that check_table() has seen

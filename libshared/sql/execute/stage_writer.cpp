@@ -20,17 +20,19 @@ SqlResult<int64_t> StageWriter::run(const BoundPlan& bound, OwnedRows& rows) {
   Stages& stages = work_.stages();
   StackFrame& frame = stack_.frame();
   stages.forget_noted();
-  const bool at_once = settings_.foreign_keys && plan.table != 0 && work_.foreign_keys().acts_at_once(plan.table);
-  const Restore defers{frame.defers_actions, frame.defers_actions || (at_once && has_programs_below(plan.table))};
+  const uint64_t table = plan.table();
+  const bool at_once = settings_.foreign_keys && table != 0 && work_.foreign_keys().acts_at_once(table);
+  const Restore defers{frame.defers_actions, frame.defers_actions || (at_once && has_programs_below(table))};
   const Restore needs_snapshot{frame.needs_snapshot, true};
   const auto writing = stack_.writing();
   const bool children_follow = at_once && !frame.defers_actions;
-  const bool by_keys = plan.plain_erase && stages.note_keys(plan.table, settings_.foreign_keys);
-  if (plan.in_pieces && !children_follow && !by_keys) stages.page_at_most(piece_rows);
+  const Search::Pieces pieces = plan.search() != nullptr ? plan.search()->pieces : Search::Pieces::none;
+  const bool by_keys = pieces == Search::Pieces::by_keys && stages.note_keys(table, settings_.foreign_keys);
+  if (pieces != Search::Pieces::none && !children_follow && !by_keys) stages.page_at_most(piece_rows);
   int64_t changed = 0;
   SqlResult<void> done;
   do {
-    if (auto begun = stages.begin_run(plan.claims, settings_.foreign_keys); !begun)
+    if (auto begun = stages.begin_run(plan.staging()->claims, settings_.foreign_keys); !begun)
       return std::unexpected(to_sql_error(begun.error()));
     done = run_piece(bound, children_follow, rows, changed);
     if (stages.end_run()) txn_.set_lost();
@@ -53,25 +55,26 @@ bool StageWriter::has_programs_below(uint64_t parent) const {
 SqlResult<void> StageWriter::run_piece(const BoundPlan& bound, bool children_follow, OwnedRows& rows, int64_t& changed) {
   const Plan& plan = *bound.plan;
   Stages& stages = work_.stages();
-  if (plan.load) {
+  const Staging& staging = *plan.staging();
+  const Insertion* const insertion = plan.insertion();
+  if (const Search* const search = plan.search()) {
     const bool deletes = children_follow && plan.kind == StatementKind::erase;
     stages.set_pass(Stages::Pass::paging);
     stages.expect_deletes(deletes);
-    auto paged = stages.has_noted() ? page_in_next_piece(plan, changed) : page_in(bound);
+    auto paged = stages.has_noted() ? page_in_next_piece(*search, changed) : page_in(bound);
     stages.expect_deletes(false);
     if (paged && deletes) paged = page_in_children();
     if (!paged) return paged;
   }
   work_.tables().expect_other_values(true);
-  stages.lock_claims(plan.only_ignores ? env::LockMode::key_share : env::LockMode::no_key_update,
-                     stack_.statement().locks_found_rows);
-  if (plan.claims && !plan.on_view && plan.kind == StatementKind::insert)
-    if (auto paged = page_in_conflicts(bound); !paged) return paged;
+  stages.lock_claims(staging.claim_mode(), stack_.statement().locks_found_rows);
+  if (staging.claims && insertion != nullptr)
+    if (auto paged = page_in_conflicts(bound, *insertion); !paged) return paged;
   stages.limit_memory(SIZE_MAX);  // once a row has changed, the statement cannot begin anew row by row
   stages.set_pass(Stages::Pass::real);
   settings_.announce(TriggerPass::changes);
   for (size_t run = 0; run < bound.runs; ++run) {
-    stages.begin_row(plan.one_row);
+    stages.begin_row(insertion != nullptr && insertion->one_row);
     stepper_.bind(plan.main, bound, run);
     auto ran = stepper_.finish(plan.main, plan.columns.empty() ? nullptr : &rows);
     const int64_t count = sqlite3_changes64(work_.db());
@@ -80,7 +83,7 @@ SqlResult<void> StageWriter::run_piece(const BoundPlan& bound, bool children_fol
     // Only ON CONFLICT FAIL leaves changes behind. SQLite does not count what triggers did before it.
     const int error = sqlite3_extended_errcode(work_.db());
     const bool is_violation = (error & 0xff) == SQLITE_CONSTRAINT && error != SQLITE_CONSTRAINT_DATATYPE;
-    const bool says_fail = plan.on_conflict == OnConflict::fail && error != SQLITE_CONSTRAINT_TRIGGER;
+    const bool says_fail = staging.on_conflict == OnConflict::fail && error != SQLITE_CONSTRAINT_TRIGGER;
     stack_.statement().keeps_changes = is_violation && bound.runs == 1 && (count > 0 || says_fail);
     return ran;
   }
@@ -92,19 +95,20 @@ SqlResult<void> StageWriter::page_in(const BoundPlan& bound) {
   const Plan& plan = *bound.plan;
   Stages& stages = work_.stages();
   const bool locks = stack_.statement().locks_found_rows;
-  stepper_.bind(plan.load, bound);
-  work_.tables().reads_for_update(plan.table, plan.lock_mode());
+  const Query& load = plan.search()->load;
+  stepper_.bind(load, bound);
+  work_.tables().reads_for_update(plan.table(), plan.lock_mode());
   stages.lock_found(locks ? plan.lock_mode() : env::LockMode::none);
   stages.load_as_of(stack_.frame().with != nullptr ? stack_.frame().snapshot : nullptr);
-  auto paged = stepper_.finish(plan.load);
+  auto paged = stepper_.finish(load);
   stages.load_as_of(nullptr);
   work_.tables().reads_for_update(0);
   return paged && locks ? errors_.checked(stages.lock_now()) : paged;
 }
 
 /// Rows that are deleted without the stage count in `changed` at once.
-SqlResult<void> StageWriter::page_in_next_piece(const Plan& plan, int64_t& changed) {
-  const auto erased = work_.stages().page_noted(piece_rows, plan.plain_erase);
+SqlResult<void> StageWriter::page_in_next_piece(const Search& search, int64_t& changed) {
+  const auto erased = work_.stages().page_noted(piece_rows, search.pieces == Search::Pieces::by_keys);
   if (!erased) return errors_.of_store(erased.error());
   changed += static_cast<int64_t>(*erased);
   return progress_.count_rows(*erased);
@@ -125,13 +129,13 @@ SqlResult<void> StageWriter::page_in_children() {
 }
 
 /// ST2: a dry pass learns the keys of the new rows, and one request fetches the rows that have them.
-SqlResult<void> StageWriter::page_in_conflicts(const BoundPlan& bound) {
+SqlResult<void> StageWriter::page_in_conflicts(const BoundPlan& bound, const Insertion& rows) {
   const Plan& plan = *bound.plan;
-  if (auto paged = DraftIndexes{*this}.page_in_for_conflicts(plan.table); !paged) return paged;
+  if (auto paged = DraftIndexes{*this}.page_in_for_conflicts(plan.table()); !paged) return paged;
   work_.random().record();
   // A statement that commits by itself may guess: its locks end with it, and it is retried after a conflict.
   if (settings_.foreign_keys && !settings_.defers_all_foreign_keys() && work_.uses(Mechanism::batch_checks))
-    work_.stages().expect_parents(txn_.is_one_statement() ? plan.maybe_proposed : plan.proposed);
+    work_.stages().expect_parents(txn_.is_one_statement() ? rows.maybe_proposed : rows.proposed);
   work_.stages().set_pass(Stages::Pass::dry);
   settings_.announce(TriggerPass::dry);
   for (size_t run = 0; run < bound.runs; ++run) {
@@ -176,7 +180,7 @@ SqlResult<StatementResult> StageWriter::change_shadow_table(std::string_view sql
   work_.tables().expect_any();
   work_.tables().expect_other_values(true);
   const ChangeCounters::Saved counted{counters_};
-  if (auto done = run_between_rows(*bound, static_cast<bool>(plan.load)); !done) return std::unexpected(done.error());
+  if (auto done = run_between_rows(*bound, plan.search() != nullptr); !done) return std::unexpected(done.error());
   return StatementResult{plan.kind, plan.tag, 0, sqlite3_changes64(work_.db()), work_.stages().last_insert_rowid()};
 }
 

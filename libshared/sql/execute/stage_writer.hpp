@@ -22,9 +22,9 @@ class StageWriter : private ExecutionContext {
  private:
   SqlResult<void> run_piece(const BoundPlan& bound, bool children_follow, OwnedRows& rows, int64_t& changed);
   SqlResult<void> page_in(const BoundPlan& bound);
-  SqlResult<void> page_in_next_piece(const Plan& plan, int64_t& changed);
+  SqlResult<void> page_in_next_piece(const Search& search, int64_t& changed);
   SqlResult<void> page_in_children();
-  SqlResult<void> page_in_conflicts(const BoundPlan& bound);
+  SqlResult<void> page_in_conflicts(const BoundPlan& bound, const Insertion& rows);
   SqlResult<void> run_between_rows(const BoundPlan& bound, bool pages_in);
   Result<void> act_on_children();
   bool has_programs_below(uint64_t parent) const;

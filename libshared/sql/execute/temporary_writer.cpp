@@ -8,6 +8,16 @@
 
 namespace ddb::sql {
 
+namespace {
+
+/// A definition has none.
+const ChangePrograms& programs_or_none(const Plan& plan) {
+  static const ChangePrograms none;
+  return plan.programs() != nullptr ? *plan.programs() : none;
+}
+
+}  // namespace
+
 SqlResult<Outcome> TemporaryWriter::run(const BoundPlan& bound) {
   const Plan& plan = *bound.plan;
   const auto checks_keys = begin(plan);
@@ -27,12 +37,12 @@ SqlResult<Outcome> TemporaryWriter::run(const BoundPlan& bound) {
     DDB_ASSERT(ended.has_value());  // nothing is open that could refuse
   }
   if (changed && !done) work_.temporary_keys().forget();
-  if (done && plan.triggers) stack_.note_lasting_change();
+  if (done && programs_or_none(plan).triggers) stack_.note_lasting_change();
   if (done) done = timing_.end_triggers();
   work_.triggers().statement() = {};
   if (!done) return std::unexpected(done.error());
   if (plan.tag == "CREATE TABLE") work_.temporary().note_made(newest);
-  const bool defines = plan.kind >= StatementKind::create;
+  const bool defines = plan.as<TemporaryDdlPlan>() != nullptr;
   if (auto followed = defines ? follow_definition() : Result<void>{}; !followed)
     return std::unexpected(to_sql_error(followed.error()));
   if (!defines)
@@ -46,7 +56,7 @@ SqlResult<Outcome> TemporaryWriter::run(const BoundPlan& bound) {
 /// Returns true if foreign keys have to be checked afterwards. Then it has set a savepoint.
 Result<bool> TemporaryWriter::begin(const Plan& plan) {
   if (auto begun = work_.temporary().use(txn_->savepoint_names()); !begun) return std::unexpected(begun.error());
-  if (stack_.is_nested() || plan.rows) stack_.note_lasting_change();
+  if (stack_.is_nested() || programs_or_none(plan).each_row) stack_.note_lasting_change();
   if (plan.kind == StatementKind::drop) {  // or deferred violations would vanish with their table
     const Head head = parse_statement(sqlite3_sql(plan.main.get())).head;
     const auto checked = head.object.empty() ? Result<void>{} : work_.temporary_keys().check_deferred(head.object.back());
@@ -65,7 +75,7 @@ SqlResult<int64_t> TemporaryWriter::change(const BoundPlan& bound, OwnedRows& ro
   StackFrame& frame = stack_.frame();
   const Restore snapshot{frame.snapshot, frame.with != nullptr ? &*frame.with->snapshot : nullptr};
   const SnapshotReads reads{work_.tables(), frame.snapshot};
-  if (plan.rows) return change_row_by_row(*this, bound, *plan.rows, rows);
+  if (const auto& each_row = programs_or_none(plan).each_row) return change_row_by_row(*this, bound, each_row->change, rows);
   const Restore needs_snapshot{frame.needs_snapshot, true};
   const auto writing = stack_.writing();
   const auto stepped = stepper_.run(plan.main, bound, plan.columns.empty() ? nullptr : &rows);

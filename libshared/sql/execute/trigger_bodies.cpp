@@ -104,7 +104,7 @@ SqlResult<int64_t> TriggerBodies::run(const TriggerBody::Step& step, bool check_
   }
   const Restore is_running{bound.plan->is_running, true};
   const Restore fired{work_.triggers().statement(), {}};
-  if (bound.plan->temporary) {
+  if (bound.plan->is_temporary()) {
     const auto outcome = inner_.change_temporary(bound);
     if (outcome && step.returns) returned_ = outcome->rows;
     return outcome ? SqlResult<int64_t>{outcome->result.changes} : std::unexpected(outcome.error());

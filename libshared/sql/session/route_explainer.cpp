@@ -5,6 +5,7 @@
 
 #include "sql/execute/batch_runner.hpp"
 #include "sql/execute/fragment_runner.hpp"
+#include "sql/execute/way_chooser.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/read/table_cache.hpp"
@@ -76,14 +77,22 @@ SqlResult<RouteRows> RouteExplainer::predict(const Request& request) {
 SqlResult<void> RouteExplainer::run_dry(const Request& request, RouteLog& log) {
   work_.tables().take_error();
   const auto bound = preparer_.bind(request);
-  if (bound && BatchRunner{executor_.context(), *bound, env::LockMode::none}.explain(log)) return {};
-  const auto totals = bound ? executor_.queries().read_totals(*bound) : std::unexpected(bound.error());
-  if (!totals) return std::unexpected(totals.error());
+  if (!bound) return std::unexpected(bound.error());
+  WayChooser chooser{executor_.context(), *bound, env::LockMode::none, WayChooser::Purpose::explain, &log};
+  Way way = chooser.next();
+  if (const auto* const batches = std::get_if<InBatches>(&way))
+    return BatchRunner::explain(*batches->report, log), SqlResult<void>{};
+  if (const auto* const sums = std::get_if<ByTotals>(&way)) {
+    const auto taken = executor_.queries().read_totals(*bound, *sums->totals);
+    if (!taken || *taken) return taken ? SqlResult<void>{} : std::unexpected(taken.error());
+    way = chooser.next();
+  }
+  if (const auto* const fragments = std::get_if<InFragments>(&way))
+    FragmentRunner{executor_.context(), *bound, *fragments}.explain(log);
   const Plan& plan = *bound->plan;
-  // What an INSERT would look up depends on what its SELECT finds.
-  if (*totals != nullptr || (plan.changes() && !plan.load)) return {};
-  FragmentRunner{executor_.context(), *bound, env::LockMode::none}.explain(log);
-  if (auto done = stepper_.run(plan.load ? plan.load : plan.main, *bound); !done) return done;
+  const Search* const search = plan.search();
+  if (plan.changes() && search == nullptr) return {};  // what an INSERT would look up depends on what its SELECT finds
+  if (auto done = stepper_.run(search != nullptr ? search->load : plan.main, *bound); !done) return done;
   return add_unread_tables(request, log);
 }
 

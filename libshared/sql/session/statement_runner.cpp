@@ -22,8 +22,8 @@ SqlResult<uint64_t> StatementRunner::count_rows(const Request& request) {
 
 bool StatementRunner::is_query(const Request& request) const {
   if (request.parsed != nullptr) return request.parsed->head.kind == StatementKind::select;
-  const auto plan = work_.planner().find(request.sql, request.options.view_paths.get());
-  return plan != nullptr && !plan->changes();
+  const auto* const plan = work_.planner().find(request.sql, request.options.view_paths.get());
+  return plan != nullptr && !(*plan)->changes();
 }
 
 bool StatementRunner::means_the_same(const Request& request, const std::shared_ptr<const Schema>& before) const {

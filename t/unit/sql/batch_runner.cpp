@@ -55,6 +55,14 @@ TEST_CASE("batches: the setting, and the level of the cluster (UP1)") {
   CHECK(db.ask(query) == "900\n");
 }
 
+TEST_CASE("batches: the EXPLAIN of an INSERT returns its plan, and not the rows of its source") {
+  BatchSession db;
+  const std::string plan = db.ask("EXPLAIN QUERY PLAN INSERT INTO other SELECT sum(n * 2) FROM t");
+  CHECK(plan.contains("SCAN t"));
+  CHECK_FALSE(plan.starts_with("batches"));
+  CHECK(db.ask("EXPLAIN INSERT INTO other SELECT sum(n * 2) FROM t").contains("Halt"));
+}
+
 TEST_CASE("batches: unsent writes keep only their own table out (RN1)") {
   BatchSession db;
   REQUIRE(db.say("BEGIN; INSERT INTO other VALUES (1)") == "");

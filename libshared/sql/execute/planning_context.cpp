@@ -1,0 +1,124 @@
+#include "sql/execute/planning_context.hpp"
+
+#include <sqlite3.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "sql/condition/token_conditions.hpp"
+#include "sql/condition/volatile_calls.hpp"
+#include "sql/parse/decimal_results.hpp"
+#include "sql/parse/effects.hpp"
+#include "sql/parse/explicit_collations.hpp"
+#include "sql/parse/relation_names.hpp"
+#include "sql/parse/row_lists.hpp"
+#include "sql/parse/sql_error.hpp"
+#include "sql/parse/sqlite_bugs.hpp"
+#include "sql/parse/sqlite_error.hpp"
+#include "sql/parse/statement.hpp"
+#include "sql/read/long_conditions.hpp"
+#include "sql/schema_text/typed_table.hpp"
+#include "sql/write/typed_values.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+/// True if the column holds decimals in every table that the statement names and that has such a column.
+bool is_decimal_everywhere(const ParsedStatement& s, const Schema& schema, std::string_view column) {
+  bool found = false;
+  for (const SyntaxNode& node : s.tree().nodes()) {
+    const Table* const table = node.is_relation() || node.is(NodeKind::target) ? schema.find_table(s.name(node.token)) : nullptr;
+    const Column* const own = table == nullptr ? nullptr : table->find_column(column);
+    if (own != nullptr && !is_decimal_column(*own)) return false;
+    found = found || own != nullptr;
+  }
+  return found;
+}
+
+}  // namespace
+
+SqlResult<Plan> PlanningContext::plan_of(const ParsedStatement& s, Edits& edits, Plan::Body body) const {
+  auto query = prepare(s, edits);
+  if (!query) return std::unexpected(query.error());
+  std::vector<ColumnInfo> columns;
+  for (int i = 0; i < query->columns(); ++i) {
+    const char* const type = sqlite3_column_decltype(query->get(), i);
+    columns.push_back(
+        {without_volatile_marks(strip_stage_names(sqlite3_column_name(query->get(), i))), type == nullptr ? "" : type});
+  }
+  return Plan{.kind = s.head.kind,
+              .tag = s.head.tag,
+              .parameters = parameter_names(s),
+              .columns = std::move(columns),
+              .main = *std::move(query),
+              .body = std::move(body),
+              .effects = all_effects_of(s),
+              .reads_temporary = names_temporary(s)};
+}
+
+SqlResult<Query> PlanningContext::prepare(const ParsedStatement& s, Edits& edits) const {
+  auto query = Query::prepare(db_, edits.apply(), true);
+  if (!query) return std::unexpected(prepare_error(s, edits));
+  return *std::move(query);
+}
+
+SqlError PlanningContext::prepare_error(const ParsedStatement& s, const Edits& edits) const {
+  Error error = sqlite_error(db_);
+  const int offset = sqlite3_error_offset(db_);
+  if (offset < 0) return to_sql_error(std::move(error));
+  return error_at(s, edits.original_offset(static_cast<size_t>(offset)), std::move(error));
+}
+
+Edits PlanningContext::for_read_tables(const ParsedStatement& s, bool numbered) const {
+  Edits edits{s.text};
+  if (numbered) number_parameters(s, edits);
+  balance_conditions(s, edits);
+  replace_names(s, schema_, edits);
+  temporary_.triggers().replace_names(s, edits);
+  replace_not_indexed(s, schema_, edits);
+  keep_row_lists_whole(s, schema_, edits, temporary_.used());
+  keep_explicit_collations(s, edits);
+  avoid_sqlite_bugs(s, schema_, edits, {options_.converts_values, temporary_names(temporary_), db_});
+  VolatileCalls{db_, schema_, s}.mark_comparisons(edits);
+  if (has_decimals_ && !options_.tells_decimals)
+    compare_as_numbers(s, [&](std::string_view column) { return is_decimal_everywhere(s, schema_, column); }, edits);
+  return edits;
+}
+
+Edits PlanningContext::for_one_query(const ParsedStatement& s) const {
+  Edits edits = for_read_tables(s, false);
+  // Where a hidden column is out of reach, the expression was of another table.
+  Edits with_tokens = edits;
+  if (name_token_conditions(s, schema_, with_tokens) && Query::prepare(db_, with_tokens.apply())) return with_tokens;
+  return edits;
+}
+
+StatementEffects PlanningContext::all_effects_of(const ParsedStatement& s) const {
+  StatementEffects out = effects_of(s, schema_);
+  if (names_temporary(s) && temporary_.calls_routine()) out.calls_routine = out.calls_volatile_routine = true;
+  return out;
+}
+
+bool PlanningContext::names_temporary(const ParsedStatement& s) const {
+  const auto is_temporary = [&](const RelationName& one) { return temporary_.owns({}, s.name(one.token)); };
+  return temporary_.used() && std::ranges::any_of(relation_names(s), is_temporary);
+}
+
+IsTemporary temporary_names(const Temporary& temporary) {
+  if (!temporary.used()) return {};
+  return [&temporary](std::string_view name) { return temporary.owns({}, name); };
+}
+
+SqlError error_at(const ParsedStatement& s, size_t offset, Error error) {
+  SqlError out = to_sql_error(std::move(error));
+  out.position = position_at(s.text, offset);
+  return out;
+}
+
+bool is_marked_call(const ParsedStatement& s, const SyntaxNode& node) {
+  return node.is(NodeKind::call) && s.is(node.token, call_function) && node.children.size() > 1 &&
+         s.name(node[1].span.first).starts_with(once_mark);
+}
+
+}  // namespace ddb::sql

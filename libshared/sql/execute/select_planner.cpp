@@ -1,0 +1,78 @@
+#include "sql/execute/select_planner.hpp"
+
+#include <utility>
+
+#include "sql/parse/sources.hpp"
+
+namespace ddb::sql {
+
+namespace {
+
+bool has_call(const ParsedStatement& s, TokenSpan span, std::string_view function) {
+  return s.tree().may_have(span, [&](const SyntaxNode& node) { return node.is(NodeKind::call) && s.is(node.token, function); });
+}
+
+/// The innermost calls of pg_ahead(). Those that only read come before all that call functions.
+std::vector<TokenSpan> ahead_calls(const ParsedStatement& s) {
+  std::vector<TokenSpan> calls;
+  for (const SyntaxNode& node : s.tree().nodes()) {
+    if (!node.is(NodeKind::call) || !s.is(node.token, internal::ahead_function)) continue;
+    if (!has_call(s, {node.token + 1, node.span.last}, internal::ahead_function))
+      calls.insert(has_call(s, node.span, call_function) ? calls.end() : calls.begin(), node.span);
+  }
+  return calls;
+}
+
+}  // namespace
+
+SqlResult<Plan> SelectPlanner::plan(const ParsedStatement& s) {
+  Edits edits = for_one_query(s);
+  auto plan = plan_of(s, edits, SelectPlan{});
+  if (!plan) return plan;
+  if (plan->effects.calls_routine) plan->calls = calls_of(s, plan->parameters.size());
+  else plan->body = ways_of(s, *plan);
+  plan->reuses_snapshot = !plan->calls;
+  return plan;
+}
+
+RoutineUse SelectPlanner::calls_of(const ParsedStatement& s, size_t parameters) const {
+  RoutineUse use{.reads_relations = false, .has_cursors = false};
+  const SyntaxTree& tree = s.tree();
+  const bool has_with = tree.root() != nullptr && tree.root()->child(NodeKind::with) != nullptr;
+  for (const SourceName& source : sources_of(s)) {
+    const std::string name = s.name(source.name);
+    use.has_cursors |= !has_with || tree.common_table_at(source.name) == nullptr;
+    use.reads_relations |=
+        schema_.find_table(name) != nullptr || schema_.find_object(name) != nullptr || temporary_.owns({}, name);
+  }
+  use.has_cursors |= use.reads_relations;
+  use.has_marked_calls = tree.may_have(s.all(), [&](const SyntaxNode& node) { return is_marked_call(s, node); });
+  for (const TokenSpan call : ahead_calls(s)) {
+    const size_t begin = s.tokens[call.first].offset, end = s.tokens[call.last - 1].end();
+    Edits edits{s.text};
+    number_parameters(s, edits);
+    auto ahead = Query::prepare(db_, "SELECT " + edits.apply(begin, end), true);
+    if (!ahead) continue;  // it reads a part of WITH
+    use.ahead = *std::move(ahead);
+    use.behind = edits.apply(0, begin) + "?" + std::to_string(parameters + 1) + edits.apply(end, s.text.size());
+    use.has_cursors = tree.may_have(call, [](const SyntaxNode& node) { return node.is(NodeKind::from); });
+    return use;
+  }
+  if (use.has_marked_calls) use.behind = s.text;
+  return use;
+}
+
+SelectPlan SelectPlanner::ways_of(const ParsedStatement& s, const Plan& plan) {
+  SelectPlan ways;
+  if (!plan.reads_temporary) ways.by_key = ByKey::of(ByKeyForm::of_query(s, schema_));
+  auto totals = take_apart(s, schema_, std::string{internal::totals_table} + std::to_string(next_totals_));
+  if (totals && !temporary_.owns({}, totals->table->name))
+    ways.totals = TotalsQuery::prepare(db_, *std::move(totals), plan.main.columns());
+  if (ways.totals) ++next_totals_;
+  auto first = first_rows_of(s, schema_);
+  auto constants = first && !temporary_.owns({}, first->table->name) ? Query::prepare(db_, first->constants, true) : Query{};
+  if (constants && *constants) ways.first = std::make_unique<FirstQuery>(*std::move(first), *std::move(constants));
+  return ways;
+}
+
+}  // namespace ddb::sql
