@@ -15,6 +15,7 @@
 #include "sql/access/read_columns.hpp"
 #include "sql/access/replacements.hpp"
 #include "sql/access/scopes.hpp"
+#include "sql/access/stand_in_tables.hpp"
 #include "sql/constraint/foreign_key_index.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/leniency.hpp"
@@ -141,9 +142,11 @@ struct Authorizer::Impl final : Examiner {
   const Rights* self = nullptr;
   // Objects whose views and triggers are checked or being checked; true: with an inherited OR REPLACE.
   std::set<std::tuple<Right, uint64_t, bool>> entered;
-  bool replaces = false;  // a statement uses REPLACE, which deletes rows
-  ViewPaths lending;      // its paths, if they count
-  std::set<std::string> stand_ins;
+  bool replaces = false;                                           // a statement uses REPLACE, which deletes rows
+  ViewPaths lending;                                               // its paths, if they count
+  std::optional<std::pair<std::string, std::set<Touch>>> checked;  // its text and accesses, if it was prepared as it is
+  const ParsedStatement* preparing = nullptr;                      // the text that the hook is about to see
+  StandInTables stand_ins;
 
   static int authorize(void* self, int action, const char* a, const char* b, const char* database, const char* context) {
     static_cast<Impl*>(self)->note(action, a == nullptr ? "" : a, b == nullptr ? "" : b, database == nullptr ? "" : database,
@@ -180,20 +183,26 @@ struct Authorizer::Impl final : Examiner {
     }
   }
 
-  Result<Query> prepare(sqlite3* on, const std::string& sql) {
-    if (extend_for) extend_for(on, sql);
+  Result<Query> prepare(sqlite3* on, std::string_view sql) {
+    bool may_extend = static_cast<bool>(extend_for);
     for (int helped = 0;; ++helped) {
       touched.clear();
       auto query = Query::prepare(on, sql);
-      if (query || helped == helpings_max || !help(on, query.error())) return query;
+      if (query || helped == helpings_max) return query;
+      // extend_for() parses the text, and few texts have a table function that the connection lacks.
+      if (query.error().cause == Cause::no_such_table && std::exchange(may_extend, false)) extend_for(on, sql);
+      else if (!help(on, query.error())) return query;
     }
   }
 
-  Result<std::set<Touch>> touched_by(const std::string& sql) override {
-    const auto query = prepare(db->get(), sql);
+  Result<std::set<Touch>> touched_by(const std::string& sql) { return touched_by(parse_statement(sql)); }
+
+  Result<std::set<Touch>> touched_by(const ParsedStatement& s) override {
+    preparing = &s;
+    const auto query = prepare(db->get(), s.cut(s.all()));
+    preparing = nullptr;
     if (!query) return std::unexpected(query.error());
     std::set<Touch> all = std::exchange(touched, {});
-    const ParsedStatement s = parse_statement(sql);
     replaces = replaces || is_replace(explained_head(s));
     if (joins_by_names(s)) add_joined(s, all);
     return all;
@@ -210,8 +219,7 @@ struct Authorizer::Impl final : Examiner {
   /// writes, all columns of the tables that it reads count.
   void add_joined(const ParsedStatement& s, std::set<Touch>& all) {
     if (reads == nullptr) reads = make_columns();
-    const auto planned =
-        reads == nullptr ? std::unexpected(Error{}) : prepare(reads->connection(), std::string{s.cut({0, s.tokens.size()})});
+    const auto planned = reads == nullptr ? std::unexpected(Error{}) : prepare(reads->connection(), s.cut(s.all()));
     if (planned) {
       for (const auto& [object, used] : reads->take()) {
         if (used.empty()) all.insert({Right::select, object, {}});
@@ -246,10 +254,12 @@ struct Authorizer::Impl final : Examiner {
 
   Result<void> use(const std::shared_ptr<const Schema>& next) {
     const std::vector<std::string> own = temporary ? temporary() : std::vector<std::string>{};
-    if (schema == next && own == own_objects && !is_incomplete && declared.size() <= declared_max) return {};
+    if (schema == next && own == own_objects && !is_incomplete && std::max(declared.size(), stand_ins.size()) <= declared_max)
+      return {};
     schema = next;
     is_incomplete = true;
     declared.clear();
+    stand_ins = {};
     reads.reset();
     hook.reset();
     db = std::make_unique<PrivateDb>();
@@ -272,8 +282,9 @@ struct Authorizer::Impl final : Examiner {
   /// The tables and views that the text names, also through views, and that `db` lacks.
   Schema take_undeclared(std::string_view sql) {
     Schema part;
-    std::vector<std::string_view> texts{sql};
+    std::vector<std::string_view> texts;
     const auto add = [&](std::string_view name) {
+      stand_ins.note_name(name);
       const Table* const table =
           same_name(name, "sqlite_sequence") ? table_with_autoincrement(*schema) : schema->find_table(name);
       if (table != nullptr && declared.try_emplace(table->id, table->name).second) part.tables.share(schema->tables, table->id);
@@ -282,12 +293,15 @@ struct Authorizer::Impl final : Examiner {
       part.put(*view);
       texts.emplace_back(view->sql);
     };
-    for (size_t next = 0; next < texts.size();) for_each_name(texts[next++], add);
+    const auto add_names_of = [&](const auto& text) { for_each_name(text, add); };
+    preparing != nullptr ? add_names_of(*preparing) : add_names_of(sql);
+    for (size_t next = 0; next < texts.size();) add_names_of(std::string_view{texts[next++]});
     return part;
   }
 
   Result<void> declare_named(std::string_view sql) {
     const std::vector<SchemaRow> rows = declarable_rows(take_undeclared(sql));
+    if (auto dropped = stand_ins.drop_named(*db); !dropped) return is_incomplete = true, dropped;
     for (const SchemaRow& row : rows) {
       if (!row.sql) continue;
       reads.reset();
@@ -394,7 +408,7 @@ struct Authorizer::Impl final : Examiner {
                                               : content_query_of(schema->find_table(name), *schema);
     if (right == Right::select && query.empty()) return {};
     const auto rights = view != nullptr && right == Right::select ? rights_of_view(id) : rights_of_owner(id);
-    if (rights && rights->everything() && !may_read_lesser_view(query)) return {};
+    if (rights && rights->everything() && (query.empty() || !may_read_lesser_view(query))) return {};
     if (!rights && view == nullptr && query.empty() && !has_firing_triggers(*schema, name)) return {};
     if (!rights) return refuse(owner_is_missing(name));
     if (!query.empty()) {
@@ -563,22 +577,17 @@ struct Authorizer::Impl final : Examiner {
     return owner == everybody ? Rights{} : Rights::of(*all_roles, grants, owner);
   }
   Result<std::string> add_stand_in(const std::string& name, const std::string& object) override {
-    const auto query = Query::prepare(db->get(), "SELECT * FROM main." + quote_name(object));
-    if (!query) return std::unexpected(query.error());
-    std::string columns;
-    for (int i = 0; i < query->columns(); ++i) columns += (i == 0 ? "" : ", ") + quote_name(sqlite3_column_name(query->get(), i));
-    const auto made =
-        stand_ins.contains(name) ? Result<void>{} : db->run("CREATE TABLE main." + quote_name(name) + "(" + columns + ")");
-    if (!made) return std::unexpected(made.error());
-    stand_ins.insert(name);
+    auto columns = stand_ins.add(*db, name, object);
+    is_incomplete |= !columns;
     return columns;
   }
 
-  /// Drops the stand-ins before the next statement is checked, because the session resolves their names differently.
+  /// Hides the stand-ins from the next statement, because the session resolves their names differently. The hook does not see
+  /// what temporary views and triggers name when a statement uses them, so it cannot hide stand-ins from these.
   template <class Verdict>
   Verdict without_stand_ins(Verdict verdict) {
-    for (const std::string& name : std::exchange(stand_ins, {}))
-      if (!db->run("DROP TABLE main." + quote_name(name))) is_incomplete = true;
+    stand_ins.retire();
+    if (!own_objects.empty() && !stand_ins.drop_all(*db)) is_incomplete = true;
     return verdict;
   }
 
@@ -686,8 +695,9 @@ struct Authorizer::Impl final : Examiner {
                       fmt::format("{}{}", quote_name(stand_in), s.is(source.name + 1, "AS") ? "" : " AS " + quote_name(name)));
       }
     }
-    auto all = touched_by(path != nullptr ? probe.apply() : std::string{s.cut(s.all())});
+    auto all = path != nullptr ? touched_by(probe.apply()) : touched_by(s);
     if (!all) return std::unexpected(to_sql_error(all.error()));
+    if (path == nullptr) checked.emplace(s.text, *all);
     add_deletions({s.head}, false, *all);
     complete(s, *all);
     for (const Touch& touch : *all) {
@@ -754,6 +764,7 @@ SqlResult<void> Authorizer::permits(const ParsedStatement& s, const std::shared_
   impl_->all_roles = &roles;
   impl_->self = &rights;
   impl_->entered.clear();
+  impl_->checked.reset();
   impl_->replaces = false;
   if (auto used = impl_->use(schema); !used) return std::unexpected(to_sql_error(used.error()));
   if (s.is(0, "TRUNCATE")) {  // which has a right of its own, and no policies
@@ -776,8 +787,11 @@ SqlResult<Secured> Authorizer::secured(const ParsedStatement& s, PolicyReader& r
   const auto schema = impl_->schema;
   if (schema == nullptr || impl_->is_incomplete)
     return std::unexpected(to_sql_error({Code::try_again, "cannot determine what the statement reads", {}, {}}));
+  const auto checked = std::exchange(impl_->checked, std::nullopt);
   const auto secure = [&](const ParsedStatement& one) {
-    return impl_->without_stand_ins(with_policies(one, *schema, *impl_->all_roles, *impl_->grants, *impl_->self, *impl_, reader));
+    const std::set<Touch>* const touched = checked && checked->first == one.text ? &checked->second : nullptr;
+    return impl_->without_stand_ins(
+        with_policies(one, touched, *schema, *impl_->all_roles, *impl_->grants, *impl_->self, *impl_, reader));
   };
   return impl_->own_objects.empty() ? secure(s) : secure(parse_statement(with_inlined_views(s, impl_->own_objects)));
 }
@@ -786,7 +800,7 @@ SqlResult<void> Authorizer::permits_waivers(const ParsedStatement& s, const std:
                                             const Waiving& by) {
   const auto used = impl_->use(schema);
   impl_->replaces = false;
-  const auto touched = used ? impl_->touched_by(std::string{s.cut({0, s.tokens.size()})}) : std::unexpected(used.error());
+  const auto touched = used ? impl_->touched_by(s) : std::unexpected(used.error());
   if (!touched) return std::unexpected(to_sql_error(touched.error()));
   std::set<std::tuple<Right, uint64_t, bool>> seen;  // the last: under REPLACE, which a trigger may bring in
   for (std::vector<Touch> left{touched->begin(), touched->end()}; !left.empty();) {

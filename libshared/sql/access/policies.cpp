@@ -99,15 +99,16 @@ class Securer {
   Securer(const Schema& schema, const Access& roles, const Access& grants, Examiner& examiner, PolicyReader& reader)
       : schema_{schema}, roles_{roles}, grants_{grants}, examiner_{examiner}, reader_{reader} {}
 
-  SqlResult<Secured> statement(const ParsedStatement& said, const Rights& rights) {
+  SqlResult<Secured> statement(const ParsedStatement& said, const std::set<Touch>* touched, const Rights& rights) {
     // Conditions are copied, and a parameter without a number would become another one.
     Edits numbered{said.text};
     number_parameters(said, numbered);
     const std::string text = numbered.apply();
-    const ParsedStatement s = parse_statement(text);
+    const auto renumbered = text != said.text ? std::optional{parse_statement(text)} : std::nullopt;
+    const ParsedStatement& s = renumbered ? *renumbered : said;
     const Head head = explained_head(s);
     changed_ = head.dml.table;
-    out_.sql = secured({.s = s, .head = head, .rights = rights});
+    out_.sql = secured({.s = s, .head = head, .rights = rights}, touched);
     if (out_.table.empty()) out_.table = barrier_;
     out_.has_check = out_.has_check && s.head.kind != StatementKind::explain;
     return error_ ? SqlResult<Secured>{std::unexpect, *std::move(error_)} : std::move(out_);
@@ -176,12 +177,13 @@ class Securer {
     return out;
   }
 
-  std::string secured(const Text& text) {
+  /// `known`: what the text touches; nullptr: the examiner has yet to find that.
+  std::string secured(const Text& text, const std::set<Touch>* known = nullptr) {
     require_tree(text.s);
     if (error_) return {};
     const ParsedStatement& s = text.s;
     const DmlHead& change = text.head.dml;
-    const std::set<Touch> touched = found(examiner_.touched_by(std::string{s.text}));
+    const std::set<Touch> touched = known != nullptr ? *known : found(examiner_.touched_by(s));
     const std::vector<ReadSource> sources = named_sources(text, touched);
     const auto changes_it = [&](const Touch& touch) {
       return touch.right != Right::select && same_name(touch.object, change.table);
@@ -215,7 +217,7 @@ class Securer {
                     harmless, edits, probe);
     }
     if (error_) return {};
-    const std::set<Touch> left = found(examiner_.touched_by(probe.apply()));
+    const std::set<Touch> left = found(examiner_.touched_by(parse_statement(probe.apply())));
     require(examiner_.check_unrestricted(left, text.rights));
     if (!replaces_target) return edits.apply();
     for (const Touch& touch : touched)
@@ -355,8 +357,9 @@ class Securer {
   std::shared_ptr<const ConditionTemplate> of_own_row(const Table& table, const PolicyReader::Condition& read) {
     const std::string stand_in = read_stand_in(table.name);
     const ConditionQuery query{table, read};
-    if (sources_of(parse_statement(query.sql)).size() != 1 || !examiner_.add_stand_in(stand_in, table.name)) return nullptr;
-    const auto touched = examiner_.touched_by(query.sql);
+    const ParsedStatement whole = parse_statement(query.sql);
+    if (sources_of(whole).size() != 1 || !examiner_.add_stand_in(stand_in, table.name)) return nullptr;
+    const auto touched = examiner_.touched_by(whole);
     if (!touched || !std::ranges::all_of(*touched, [&](const Touch& touch) { return touch.object == stand_in; })) return nullptr;
     const ParsedStatement s = parse_statement(std::string_view{query.sql}.substr(query.head.size()));
     return s.tree().root() == nullptr ? nullptr : std::make_shared<const ConditionTemplate>(s, read.alias);
@@ -367,8 +370,10 @@ class Securer {
                                                                const Rights& rights) {
     (void)found(examiner_.add_stand_in(read_stand_in(table.name), table.name));
     const ConditionQuery query{table, read};
-    require(examiner_.check_rights(found(examiner_.touched_by(query.sql)), rights));
-    const std::string whole = secured({.s = parse_statement(query.sql), .rights = rights, .stored = true});
+    const ParsedStatement plain = parse_statement(query.sql);
+    const std::set<Touch> touched = found(examiner_.touched_by(plain));
+    require(examiner_.check_rights(touched, rights));
+    const std::string whole = secured({.s = plain, .rights = rights, .stored = true}, &touched);
     if (error_) return nullptr;
     const ParsedStatement s = parse_statement(std::string_view{whole}.substr(query.head.size()));
     require_tree(s);
@@ -504,9 +509,10 @@ class Securer {
 
 }  // namespace
 
-SqlResult<Secured> with_policies(const ParsedStatement& s, const Schema& schema, const Access& roles, const Access& grants,
-                                 const Rights& rights, Examiner& examiner, PolicyReader& reader) {
-  return Securer{schema, roles, grants, examiner, reader}.statement(s, rights);
+SqlResult<Secured> with_policies(const ParsedStatement& s, const std::set<Touch>* touched, const Schema& schema,
+                                 const Access& roles, const Access& grants, const Rights& rights, Examiner& examiner,
+                                 PolicyReader& reader) {
+  return Securer{schema, roles, grants, examiner, reader}.statement(s, touched, rights);
 }
 
 std::string in_main(std::string_view query) {

@@ -48,7 +48,7 @@ class Examiner {
  public:
   virtual ~Examiner() = default;
 
-  virtual Result<std::set<Touch>> touched_by(const std::string& sql) = 0;
+  virtual Result<std::set<Touch>> touched_by(const ParsedStatement& s) = 0;
   /// 42501: a right is missing.
   virtual SqlResult<void> check_rights(const std::set<Touch>& all, const Rights& rights) = 0;
   /// 42501: row-level security applies to a table that is touched, or that a view or a trigger touches then.
@@ -66,9 +66,10 @@ class Examiner {
 };
 
 /// Of a query or a change whose rights have been checked. 42501: it touches a restricted table where no policies can be put; 42P17: they need
-/// each other; 54001: they are too many.
-SqlResult<Secured> with_policies(const ParsedStatement& s, const Schema& schema, const Access& roles, const Access& grants,
-                                 const Rights& rights, Examiner& examiner, PolicyReader& reader);
+/// each other; 54001: they are too many. `touched`: what the examiner has found for `s`; nullptr: it has not seen it.
+SqlResult<Secured> with_policies(const ParsedStatement& s, const std::set<Touch>* touched, const Schema& schema,
+                                 const Access& roles, const Access& grants, const Rights& rights, Examiner& examiner,
+                                 PolicyReader& reader);
 
 /// A stored query, with "main." before its tables and views: no temporary table and no part of a WITH around it can take their place.
 std::string in_main(std::string_view query);

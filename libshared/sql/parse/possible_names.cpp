@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::sql {
@@ -20,6 +21,12 @@ std::string take_leading_name(std::string_view& text) {
   std::string name = to_lower(is_quoted && size > 1 ? unquote(text.substr(0, size)) : std::string{text.substr(0, size)});
   text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n", size), text.size()));
   return name;
+}
+
+void visit_if_name(std::string_view sql, const Token& token, const std::function<void(std::string_view)>& visit) {
+  const std::string_view text = sql.substr(token.offset, token.size);
+  if (token.kind == TokenKind::word) visit(text);
+  else if (token.kind == TokenKind::quoted || token.kind == TokenKind::string) visit(unquote(text));
 }
 
 }  // namespace
@@ -42,11 +49,11 @@ std::set<PossibleName> possible_names(std::string_view source) {
 
 void for_each_name(std::string_view sql, const std::function<void(std::string_view)>& visit) {
   Lexer lexer{sql};
-  for (Token token = lexer.next(); token.kind != TokenKind::end; token = lexer.next()) {
-    const std::string_view text = sql.substr(token.offset, token.size);
-    if (token.kind == TokenKind::word) visit(text);
-    else if (token.kind == TokenKind::quoted || token.kind == TokenKind::string) visit(unquote(text));
-  }
+  for (Token token = lexer.next(); token.kind != TokenKind::end; token = lexer.next()) visit_if_name(sql, token, visit);
+}
+
+void for_each_name(const ParsedStatement& s, const std::function<void(std::string_view)>& visit) {
+  for (const Token& token : s.tokens) visit_if_name(s.text, token, visit);
 }
 
 bool may_name(std::string_view sql, std::string_view name) {

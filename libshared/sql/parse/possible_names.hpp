@@ -8,8 +8,12 @@
 
 namespace ddb::sql {
 
+struct ParsedStatement;
+
 /// Visits each token that could name a table, without its quotes. SQLite also takes a string for that.
 void for_each_name(std::string_view sql, const std::function<void(std::string_view)>& visit);
+/// The same for the tokens of a statement.
+void for_each_name(const ParsedStatement& s, const std::function<void(std::string_view)>& visit);
 
 /// A name, and the one that a dot joins to its left; empty: there is none. Both are in lower case.
 struct PossibleName {
