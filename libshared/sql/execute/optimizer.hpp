@@ -10,6 +10,7 @@
 #include "sql/optimize/function_kinds.hpp"
 #include "sql/read/read_table.hpp"
 #include "sql/statistics/statistics.hpp"
+#include "sql/write/temporary.hpp"
 
 namespace ddb::sql {
 
