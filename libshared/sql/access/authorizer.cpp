@@ -11,8 +11,8 @@
 
 #include "sql/access/hidden_objects.hpp"
 #include "sql/access/owners.hpp"
+#include "sql/access/joined_reads.hpp"
 #include "sql/access/policies.hpp"
-#include "sql/access/read_columns.hpp"
 #include "sql/access/replacements.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/access/stand_in_tables.hpp"
@@ -45,7 +45,6 @@ namespace {
 constexpr int nesting_max = 32;                 // of views and triggers that use each other
 constexpr int helpings_max = 64;                // placeholders for missing functions and the like, per statement
 constexpr size_t declared_max = 256;            // tables and views; beyond it, the next check begins with none
-constexpr std::string_view every_column = "*";  // requires the right to the whole table
 
 void nothing(sqlite3_context*, int, sqlite3_value**) {}
 void nothing_yet(sqlite3_context*) {}
@@ -130,11 +129,12 @@ struct Authorizer::Impl final : Examiner {
   std::optional<PrepareHook> hook;
   std::map<uint64_t, std::string> declared;  // names of the tables and views in `db`, by id
   bool is_incomplete = false;                // some of them are not there after an error
-  std::unique_ptr<ReadColumns> reads;        // made for the first statement that needs it
+  std::optional<JoinedReads> joined;
   std::shared_ptr<const Schema> schema;
   std::vector<std::string> own_objects;  // definitions of the session's temporary objects
   std::vector<Head> own_steps;           // the statements of its temporary triggers
   std::set<Touch> touched;
+  std::set<std::string> contexts;  // the triggers and views within which these accesses are
   bool of_trigger_alone = false;  // record only accesses by triggers
   // State of the statement being checked.
   std::shared_ptr<const Access> grants;
@@ -149,6 +149,7 @@ struct Authorizer::Impl final : Examiner {
   StandInTables stand_ins;
 
   static int authorize(void* self, int action, const char* a, const char* b, const char* database, const char* context) {
+    if (context != nullptr) static_cast<Impl*>(self)->contexts.emplace(context);
     static_cast<Impl*>(self)->note(action, a == nullptr ? "" : a, b == nullptr ? "" : b, database == nullptr ? "" : database,
                                    context != nullptr);
     return SQLITE_OK;
@@ -187,6 +188,7 @@ struct Authorizer::Impl final : Examiner {
     bool may_extend = static_cast<bool>(extend_for);
     for (int helped = 0;; ++helped) {
       touched.clear();
+      contexts.clear();
       auto query = Query::prepare(on, sql);
       if (query || helped == helpings_max) return query;
       // extend_for() parses the text, and few texts have a table function that the connection lacks.
@@ -204,46 +206,9 @@ struct Authorizer::Impl final : Examiner {
     if (!query) return std::unexpected(query.error());
     std::set<Touch> all = std::exchange(touched, {});
     replaces = replaces || is_replace(explained_head(s));
-    if (joins_by_names(s)) add_joined(s, all);
+    for (const std::string& name : std::exchange(contexts, {})) joined->add_trigger(name, all);
+    joined->add(s, all);
     return all;
-  }
-
-  /// USING or NATURAL. A statement without a tree counts as one that has them.
-  static bool joins_by_names(const ParsedStatement& s) {
-    return !sources_of(s).empty() && s.tree().may_have(s.all(), [](const SyntaxNode& node) {
-      return node.is_natural || (node.is(NodeKind::names) && node.parent->is(NodeKind::source));
-    });
-  }
-
-  /// Adds the columns that SQLite's authorizer does not report. If SQLite cannot plan the statement on the empty tables, as for
-  /// writes, all columns of the tables that it reads count.
-  void add_joined(const ParsedStatement& s, std::set<Touch>& all) {
-    if (reads == nullptr) reads = make_columns();
-    const auto planned = reads == nullptr ? std::unexpected(Error{}) : prepare(reads->connection(), s.cut(s.all()));
-    if (planned) {
-      for (const auto& [object, used] : reads->take()) {
-        if (used.empty()) all.insert({Right::select, object, {}});
-        for (const std::string& column : used) all.insert({Right::select, object, column});
-      }
-      return;
-    }
-    for (const SourceName& source : sources_of(s)) all.insert({Right::select, s.name(source.name), std::string{every_column}});
-  }
-
-  std::unique_ptr<ReadColumns> make_columns() {
-    ReadColumns::Columns all;
-    const auto add = [&](const std::string& name) {
-      const auto query = Query::prepare(db->get(), "SELECT * FROM main." + quote_name(name));
-      for (int i = 0; query && i < query->columns(); ++i) all[name].push_back(sqlite3_column_name(query->get(), i));
-    };
-    for (const auto& [id, name] : declared) add(name);
-    auto made = std::make_unique<ReadColumns>(std::move(all));
-    if (extend && !extend(made->connection())) return nullptr;
-    for (const std::string& create : own_objects)
-      if (!Query::prepare(made->connection(), create) ||
-          sqlite3_exec(made->connection(), create.c_str(), nullptr, nullptr, nullptr) != SQLITE_OK)
-        return nullptr;
-    return made;
   }
 
   /// A view or a trigger may call table functions that the statement itself does not name.
@@ -260,7 +225,7 @@ struct Authorizer::Impl final : Examiner {
     is_incomplete = true;
     declared.clear();
     stand_ins = {};
-    reads.reset();
+    joined.reset();
     hook.reset();
     db = std::make_unique<PrivateDb>();
     sqlite3_db_config(db->get(), SQLITE_DBCONFIG_ENABLE_TRIGGER, 1, nullptr);
@@ -272,6 +237,7 @@ struct Authorizer::Impl final : Examiner {
     sqlite3_set_authorizer(db->get(), authorize, this);
     is_incomplete = false;
     own_objects = own;
+    joined.emplace(*schema, db->get(), own);
     own_steps.clear();
     for (const std::string& create : own)
       if (const ParsedStatement s = parse_statement(create); s.is(2, "TRIGGER"))
@@ -304,7 +270,6 @@ struct Authorizer::Impl final : Examiner {
     if (auto dropped = stand_ins.drop_named(*db); !dropped) return is_incomplete = true, dropped;
     for (const SchemaRow& row : rows) {
       if (!row.sql) continue;
-      reads.reset();
       if (auto made = declare(*row.sql); !made) return is_incomplete = true, made;
     }
     // A view has its columns only once all that it reads is there, and that may be younger, as after DETACH PARTITION.

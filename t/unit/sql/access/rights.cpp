@@ -220,7 +220,23 @@ TEST_CASE_FIXTURE(Town, "SE9: rights on some columns show no others, whatever th
   CHECK(run(*ada, "SELECT own FROM guess NATURAL JOIN secret") == no_secret);
   CHECK(run(*ada, "SELECT a.street FROM house AS a JOIN (SELECT id FROM house) AS b USING (id) WHERE a.id = 1") == "Elm\n");
   CHECK(run(*ada, "WITH secret(rent) AS (VALUES (900)) SELECT own FROM guess JOIN secret USING (rent)") == "x\n");
+  CHECK(run(*ada, "SELECT id FROM house NATURAL JOIN (VALUES (\"rent\"), (900))") == no_house);
+  CHECK(run(*ada, "SELECT count(*) FROM house NATURAL JOIN (SELECT 'Elm' AS street)") == "1\n");
   CHECK(run(*mayor, "SELECT count(*) FROM house WHERE street = 'x'") == "0\n");
+
+  SUBCASE("a temporary view joins by a column") {
+    CHECK(run(*ada, "CREATE TEMP VIEW hit AS SELECT 1 AS one FROM guess JOIN house USING (rent)").empty());
+    CHECK(run(*ada, "CREATE TEMP VIEW above AS SELECT one FROM hit").empty());
+    CHECK(run(*ada, "SELECT count(*) FROM above") == no_house);
+  }
+  SUBCASE("a temporary trigger does") {
+    CHECK(test::script(*ada,
+                       "CREATE TEMP TABLE bell(n); CREATE TEMP TRIGGER ring AFTER INSERT ON bell BEGIN "
+                       "INSERT INTO guess (own) SELECT count(*) FROM guess JOIN house USING (rent); END")
+              .empty());
+    CHECK(run(*ada, "INSERT INTO bell VALUES (1)") == no_house);
+    CHECK(run(*ada, "DELETE FROM bell").empty());
+  }
 }
 
 TEST_CASE_FIXTURE(Town, "SE9: what a session makes of tables and statements is not to be seen") {
