@@ -35,6 +35,7 @@ renamed_by_sqlite() {
 # As 0.3.0 has stored them. The table of `lost` was renamed since, and so was the label in the CHECK.
 stored_earlier() {
 	in_sqlite <<-'END' &&
+		PRAGMA unsealed_marks = ON;
 		CREATE TABLE old (a int, b text); INSERT INTO old VALUES (1, 'X');
 		CREATE VIEW kept AS /* query: SELECT a, lower(b) FROM old */ SELECT old.a, pg_lower(old.b) AS lower FROM old;
 		CREATE VIEW lost AS /* query: SELECT lower(b) FROM older */ SELECT pg_lower("old".b) AS lower FROM "old";

@@ -37,8 +37,8 @@ test_expect_success 'UP3: so is what an old gateway would pass over, as long as 
 '
 
 # As a dump has them.
-plain_schema='CREATE TABLE "shop.item" (a); CREATE VIEW "shop." /* kind: schema */ (schema_name) AS SELECT 1'
-schema_beside_table='CREATE VIEW "log." /* kind: schema */ /* without: "log.2024" */ (schema_name) AS SELECT 1'
+plain_schema='CREATE TABLE "shop.item" (a); CREATE VIEW "shop." /*ddb*//* kind: schema */ (schema_name) AS SELECT 1'
+schema_beside_table='CREATE VIEW "log." /*ddb*//* kind: schema */ /*ddb*//* without: "log.2024" */ (schema_name) AS SELECT 1'
 test_expect_success 'UP3: a schema needs no upgrade, unless an old gateway would put a table of public into it' '
 	ddb-route -c "$plain_schema" && refuses "run ddb-oracle upgrade" ddb-route -c "$schema_beside_table"
 '

@@ -312,7 +312,10 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
 
   sql::SqlResult<sql::StatementResult> execute(const ExecuteCall& call, sql::RowSink& rows) {
     if (auto opened = open_account(); !opened) return std::unexpected(opened.error());
-    return session_.execute(call.sql, call.parameters, rows, arrived_);
+    // Up to 0.5.0, ddb-route import begins each session so, and then sends the marks of a file without seals.
+    const bool is_old_import = !session_.is_open() && call.streams && call.sql == "PRAGMA foreign_keys = OFF";
+    auto result = session_.execute(call.sql, call.parameters, rows, arrived_);
+    return result && is_old_import ? session_.execute("PRAGMA unsealed_marks = ON", {}, rows, arrived_) : result;
   }
 
   void end() {

@@ -42,6 +42,7 @@ sql::SqlResult<sql::Session*> ServedSession::open() {
   session_ = *std::move(session);
   memory_ = *std::move(memory);
   session_->identify(id_);
+  session_->screen_comments();
   return session_.get();
 }
 

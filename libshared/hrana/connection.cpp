@@ -85,8 +85,8 @@ bool Connection::suspend() {
 
 void Connection::note_state(const sql::ParsedStatement& statement) {
   constexpr std::string_view switches[] = {"foreign_keys", "query_only", "recursive_triggers", "case_sensitive_like"};
-  constexpr std::string_view of_ddb[] = {"as_of_system_time",   "seen",   "transaction_isolation", "migration", "transaction_id",
-                                         "disabled_mechanisms", "batches"};
+  constexpr std::string_view of_ddb[] = {"as_of_system_time",   "seen",    "transaction_isolation", "migration", "transaction_id",
+                                         "disabled_mechanisms", "batches", "unsealed_marks"};
   const sql::Head& head = statement.head;
   if (statement.is(0, "SET") || head.temporary || (head.object.size() == 2 && sql::same_name(head.object.front(), "temp")))
     has_other_state_ = true;

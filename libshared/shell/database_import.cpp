@@ -14,6 +14,7 @@
 #include "sql/parse/schema.hpp"
 #include "sql/read/virtual_table.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema_text/mark_seals.hpp"
 
 namespace ddb::shell {
 
@@ -29,6 +30,9 @@ Result<void> run(sql::Session& session, std::string_view sql) {
   auto done = session.execute(sql);
   return done ? Result<void>{} : std::unexpected(std::move(done.error().error));
 }
+
+/// An earlier release may have written the file, so its marks count without seals.
+Result<void> define(sql::Session& session, std::string_view create) { return run(session, sql::with_seals(create)); }
 
 Result<uint64_t> count_rows(sql::Session& session, const sql::Table& table) {
   class Count final : public sql::RowSink {
@@ -60,7 +64,7 @@ bool keeps_stored_values(const sql::Table& table) { return has_stored_columns(ta
 
 Result<void> end_transaction(sql::Session& session, const SqliteTable& table) {
   for (const SqliteObject& index : table.indexes)
-    if (auto made = run(session, index.sql); !made) return made;
+    if (auto made = define(session, index.sql); !made) return made;
   return run(session, "COMMIT");
 }
 
@@ -81,7 +85,7 @@ Result<void> end_batches(sql::Session& session, const SqliteTable& table, Import
     const sql::Table* const made = (*schema)->find_table(table.name);
     const auto is_built = [&](const sql::Index& one) { return one.name == index.name && one.state == sql::IndexState::public_; };
     if (made != nullptr && std::ranges::any_of(made->indexes, is_built)) continue;
-    if (auto built = run(session, index.sql); !built) return built;
+    if (auto built = define(session, index.sql); !built) return built;
   }
   return checkpoint.erase(session);
 }
@@ -224,7 +228,7 @@ Result<bool> DatabaseImport::import_next(sql::Session& session) {
 Result<void> DatabaseImport::create(sql::Session& session, Table& table) const {
   if (table.replaces)
     if (auto dropped = run(session, "DROP TABLE main." + sql::quote_name(table.from.name)); !dropped) return dropped;
-  if (auto made = run(session, table.from.sql); !made || !table.checkpoint) return made;
+  if (auto made = define(session, table.from.sql); !made || !table.checkpoint) return made;
   if (auto erased = table.checkpoint->erase(session); !erased) return erased;
   const auto schema = session.schema();
   if (!schema) return std::unexpected(schema.error());
@@ -310,7 +314,7 @@ Result<void> DatabaseImport::make(sql::Session& session, const SqliteObject& obj
     return sql::same_name(item.second.name, object.name) && item.second.sql == object.sql;
   };
   if (std::ranges::any_of((*schema)->objects(), same) || std::ranges::any_of((*schema)->triggers, same)) return {};
-  auto made = run(session, object.sql);
+  auto made = define(session, object.sql);
   if (!made) made.error().message = fmt::format("{} {}: {}", kind, object.name, made.error().message);
   return made;
 }
@@ -323,7 +327,7 @@ Result<void> DatabaseImport::finish(sql::Session& session) {
       if (auto set = run(session, fmt::format("PRAGMA {}={}", pragma, *value)); !set) return set;
   }
   for (const std::string& stand_in : stand_ins_)
-    if (auto made = run(session, stand_in); !made) return made;
+    if (auto made = define(session, stand_in); !made) return made;
   const auto triggers = file_.triggers();
   if (!triggers) return std::unexpected(triggers.error());
   const auto views = file_.views();

@@ -18,6 +18,7 @@
 #include "sql/read/virtual_table.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema_text/key_order_text.hpp"
+#include "sql/schema_text/mark_seals.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/sequence_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -40,7 +41,7 @@ class Dump {
     if (auto told = schemas_of_named(); !told) return told;
     const std::map<uint64_t, std::string> first = needed_by_rows();
     for (const auto& [id, sql] : first)
-      if (auto told = sink_.statement(sql); !told) return told;
+      if (auto told = define(sql); !told) return told;
     for (const auto& [id, table] : schema_->tables) {
       if (!wanted(table.name)) continue;
       const sql::Table& dumped = as_dumped(table);
@@ -50,13 +51,15 @@ class Dump {
     for (const char* name : {"user_version", "application_id"})
       if (auto told = setting(name); !told) return told;
     for (const auto& [id, sql] : others())
-      if (auto told = first.contains(id) ? Result<void>{} : sink_.statement(sql); !told) return told;
+      if (auto told = first.contains(id) ? Result<void>{} : define(sql); !told) return told;
     if (auto told = rights(); !told) return told;
     if (auto told = groups(); !told) return told;
     return module_tables();
   }
 
  private:
+  Result<void> define(std::string_view create) { return sink_.statement(sql::with_seals(create)); }
+
   /// Where its schema is missing, "shop.item" would be loaded as a table of that name in public.
   Result<void> schemas_of_named() {
     std::set<std::string> told_of;
@@ -67,7 +70,7 @@ class Dump {
       if (space == nullptr || wanted(space->name) || !told_of.insert(space->name).second) continue;
       const sql::ParsedStatement s = sql::parse_statement(space->sql);
       const std::string create = "CREATE VIEW IF NOT EXISTS " + space->sql.substr(s.tokens.at(s.head.name.first).offset);
-      if (auto told = sink_.statement(create); !told) return told;
+      if (auto told = define(create); !told) return told;
     }
     return {};
   }
@@ -135,7 +138,7 @@ class Dump {
   Result<void> as_stored(const sql::Table& table) {
     if (auto told = whole(with_stored_values(table)); !told) return told;
     const std::string steps[] = {"PRAGMA writable_schema=ON",
-                                 "UPDATE sqlite_schema SET sql=" + sql::quote_text(table.sql) + " WHERE type='table' AND name=" + sql::quote_text(table.name),
+                                 "UPDATE sqlite_schema SET sql=" + sql::quote_text(sql::with_seals(table.sql)) + " WHERE type='table' AND name=" + sql::quote_text(table.name),
                                  "PRAGMA writable_schema=RESET"};
     for (const std::string& step : steps)
       if (auto told = sink_.statement(step); !told) return told;
@@ -218,7 +221,7 @@ class Dump {
 
   Result<void> whole(const sql::Table& table) {
     if (table.text && table.text->content != sql::Content::own) return dump_token_index(session_, table, sink_);
-    auto told = sink_.statement(sql::with_key_orders_hidden(table.sql));
+    auto told = define(sql::with_key_orders_hidden(table.sql));
     if (told && !sql::Sequence::of(table)) told = rows(table);  // a sequence has none, and most roles may only draw from it
     return told && table.text ? dump_rank(session_, table, sink_) : told;
   }

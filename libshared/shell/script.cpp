@@ -305,6 +305,7 @@ sql::SqlResult<std::vector<sql::Parameter>> Script::parameters_of(std::string_vi
 
 Result<void> Script::execute_in_batch(std::string_view text, Place place) {
   const Batching batching = batching_of(text);
+  if (batching != Batching::joins) batch_screen_.note(sql::parse_statement(text).head.kind, text);
   if (batching == Batching::bounds) {
     begun_ = text_.ending == Ending::may_be_cut && sql::equal_nocase(text.substr(first_token(text)).substr(0, 5), "begin");
     return {};
@@ -317,7 +318,7 @@ Result<void> Script::execute_in_batch(std::string_view text, Place place) {
     return complain(place, Error{Code::usage, "a transaction with a name only reads and writes rows", "run this statement without --txn-id", {}});
   if (batching == Batching::stands_alone) {
     if (auto ended = end_batch(); !ended) return ended;
-    return execute(text, place);
+    return execute(batch_screen_.takes_unsealed_marks() ? sql::with_seals(text) : std::string{text}, place);
   }
   if (!session_.in_transaction()) {
     if (auto begun = execute("BEGIN", place); !begun) return begun;

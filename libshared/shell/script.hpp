@@ -16,6 +16,7 @@
 #include "shell/dumped_text.hpp"
 #include "shell/virtual_tables.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/schema_text/mark_seals.hpp"
 #include "sql/session.hpp"
 
 namespace ddb::shell {
@@ -132,6 +133,7 @@ class Script {
   bool stopping_ = false;
   VirtualTables virtual_{options_.skip_virtual};
   DumpedText dumped_text_;
+  sql::CommentScreen batch_screen_;  // in batches the session sees no BEGIN of the text, and so recognizes no dump
   RowGroup rows_;         // of the text in hand, in front of its next statement; its place is that of the first
   uint64_t batched_ = 0;  // statements of the open batch
   uint64_t batch_size_ = 0;  // that it has before its next commit

@@ -13,6 +13,7 @@
 #include "sql/parse/schema.hpp"
 #include "sql/row/program_collations.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema_text/mark_seals.hpp"
 
 namespace ddb::shell {
 
@@ -162,7 +163,7 @@ Result<std::vector<SqliteObject>> SqliteFile::objects(const std::string& conditi
   for (auto row = rows->next();; row = rows->next()) {
     if (!row) return std::unexpected(trouble());
     if (!*row) return found;
-    found.push_back({rows->text(0), rows->text(1), rows->text(2)});
+    found.push_back({rows->text(0), rows->text(1), sql::without_seals(rows->text(2))});
     find_own_collations(found.back(), substitute_);
   }
 }

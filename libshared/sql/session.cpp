@@ -136,6 +136,10 @@ SqlResult<StatementResult> Session::query_within(std::string_view sql, std::span
   return impl_->executor.stage_writer().change_shadow_table(sql, parameters);
 }
 
+void Session::screen_comments() {
+  if (impl_) impl_->dispatcher.screen_comments();
+}
+
 void Session::interrupt() { impl_->executor.progress().interrupt(); }
 void Session::end_waits() { impl_->settings().lock_limits.interrupted = true; }
 int64_t Session::changes() const { return impl_->executor.counters().changes; }

@@ -153,6 +153,9 @@ class Session {
   uint64_t identity() const;
   /// Tells `watcher` when each statement of the client begins and ends. It is destroyed before the rest of the session.
   void watch_statements(std::unique_ptr<StatementWatcher> watcher);
+  /// From now on a client writes the statements, so a comment is a mark only if it has a seal (schema_text/mark_seals.hpp). A session at
+  /// another gateway does that by itself.
+  void screen_comments();
   /// From now on its changes wait for this turn, whenever that is required. Between transactions.
   void take_turns(std::unique_ptr<WriteTurn> turn);
   /// LOCK TABLE has been said: all that the open transaction reads from now on must still hold at its commit.

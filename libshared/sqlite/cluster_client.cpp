@@ -111,6 +111,7 @@ Result<Seat> ClusterClient::open(const std::string& database, sql::SessionOption
   auto session = gateway_.session_without_turns(*seat.database, *seat.kv, std::move(options));
   if (!session) return std::unexpected(session.error());
   seat.session = *std::move(session);
+  seat.session->screen_comments();
   return seat;
 }
 

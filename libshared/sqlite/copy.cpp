@@ -9,6 +9,7 @@
 #include "sql/read/virtual_table.hpp"
 #include "sql/row/program_collations.hpp"
 #include "sql/row/query.hpp"
+#include "sql/schema_text/mark_seals.hpp"
 #include "sqlite/calls.hpp"
 
 namespace ddb::sqlite {
@@ -60,6 +61,9 @@ class Import {
     return done ? Result<void>{} : std::unexpected(done.error().error);
   }
 
+  /// An earlier release may have written the file, so its marks count without seals.
+  Result<void> define(const std::string& create) { return execute(sql::with_seals(create)); }
+
   template <class Body>
   Result<void> each(const std::string& query, Body body) {
     auto rows = sql::Query::prepare(from_, query);
@@ -85,7 +89,7 @@ class Import {
                      [&](const sql::Query& table) { return copy_table(table.text(0), table.text(1)); });
     if (done)
       done = each(objects + "<> 'table' ORDER BY type = 'trigger'",
-                  [&](const sql::Query& object) { return execute(object.text(1)); });
+                  [&](const sql::Query& object) { return define(object.text(1)); });
     for (const std::string_view name : sql::DatabaseNumbers::names) {
       const std::string pragma = "PRAGMA " + std::string{name};
       if (done) done = each(pragma, [&](const sql::Query& number) { return execute(pragma + " = " + number.text(0)); });
@@ -96,8 +100,8 @@ class Import {
   Result<void> copy_table(const std::string& name, const std::string& create) {
     if (const auto there = session_.schema(); there && sql::owner_of_part(**there, name) != nullptr) return {};
     if (const auto table = sql::parse_module_table(sql::parse_statement(create)))
-      return execute(sql::stand_in(*table, shell::columns_of(from_, name)));  // its shadow tables are copied like any other
-    if (auto made = execute(create); !made) return made;
+      return define(sql::stand_in(*table, shell::columns_of(from_, name)));  // its shadow tables are copied like any other
+    if (auto made = define(create); !made) return made;
     if (const auto text = sql::parse_text_definition(create))
       return shell::import_text(from_, *text, session_, [](uint64_t, uint64_t) { return Result<void>{}; });
     std::string columns;

@@ -8,6 +8,7 @@
 #include "sql/read/virtual_table.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema_text/mark_seals.hpp"
 #include "sqlite/connection.hpp"
 
 namespace ddb::sqlite {
@@ -28,6 +29,7 @@ sql::ListRows listed_rows(const sql::Schema& schema) {
   bool has_sequence = false;
   for (sql::SchemaRow& row : sql::schema_rows(schema)) {
     const sql::Table* const table = row.type == "table" ? schema.find_table(row.name) : nullptr;
+    if (row.sql) row.sql = sql::with_seals(*row.sql);
     if (auto of_module = row.type == "view" ? sql::find_module_table(schema, row.name) : std::nullopt) {
       row.type = "table";
       row.sql = std::move(of_module->sql);

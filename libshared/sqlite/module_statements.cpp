@@ -7,6 +7,7 @@
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/text_definition.hpp"
 #include "sql/read/virtual_table.hpp"
+#include "sql/schema_text/mark_seals.hpp"
 #include "sqlite/query_rows.hpp"
 
 namespace ddb::sqlite {
@@ -79,7 +80,7 @@ Ran create_table(Connection& connection, const sql::Schema& schema, const sql::P
   const sql::ModuleTable table = *sql::parse_module_table(s);
   if (has_name(schema, table.name)) return s.is(3, "IF") ? Ran{} : failed("table " + table.name + " already exists");
   if (const auto made = connection.beside.shown().show(connection, table, true); !made) return failed(made.error().message);
-  return run_in_session(connection, sql::stand_in(table, columns_at_outer(connection, table.name)));
+  return run_in_session(connection, sql::with_seals(sql::stand_in(table, columns_at_outer(connection, table.name))));
 }
 
 Ran drop_table(Connection& connection, const sql::ModuleTable& table) {
@@ -94,7 +95,7 @@ Ran rename_table(Connection& connection, const sql::Schema& schema, const sql::M
   const std::string create =
       "CREATE VIRTUAL TABLE " + sql::quote_name(name) + " USING " + sql::quote_name(table.module) + table.arguments;
   const std::vector<std::string> own_columns = columns_at_outer(connection, table.name);
-  const std::string stand_in = sql::stand_in({name, table.module, table.arguments, create}, own_columns);
+  const std::string stand_in = sql::with_seals(sql::stand_in({name, table.module, table.arguments, create}, own_columns));
   const std::string before = "main." + sql::quote_name(table.name);
   if (!run_outer(connection.outer(), "ALTER TABLE " + before + " RENAME TO " + sql::quote_name(name)))
     return std::unexpected(to_error(trouble_at(connection.outer())));

@@ -14,6 +14,7 @@
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/legacy_alter.hpp"
 #include "sql/schema/redefinition.hpp"
+#include "sql/schema_text/mark_seals.hpp"
 
 namespace ddb::sqlite {
 
@@ -133,9 +134,9 @@ class SchemaEdit {
     }
     const sql::Table* const table = schema_.find_table(was.name);
     if (table == nullptr || table->text) return refuse(was, "is no ordinary table");
-    const auto steps = sql::redefinition_steps(*table, is.sql, schema_);
+    const auto steps = sql::redefinition_steps(*table, sql::without_seals(sql::with_plain_comments(is.sql)), schema_);
     if (!steps) return std::unexpected(steps.error());
-    steps_.insert(steps_.end(), steps->begin(), steps->end());
+    for (const std::string& step : *steps) steps_.push_back(sql::with_seals(step));
     return {};
   }
 
@@ -148,7 +149,7 @@ class SchemaEdit {
       return fail(Code::refused, "a full-text table cannot be written into sqlite_schema: " + is.name,
                   "run the whole dump in one transaction, or use CREATE VIRTUAL TABLE");
     if (is.type == "table" && !of_module) return refuse(is, "would have no pages");
-    steps_.push_back(of_module ? sql::stand_in(*of_module, {}) : is.sql);
+    steps_.push_back(of_module ? sql::with_seals(sql::stand_in(*of_module, {})) : is.sql);
     return {};
   }
 
@@ -216,8 +217,8 @@ sql::SqlResult<sql::StatementResult> run_alter_table(const Statement& statement,
   Answer keys;
   if (auto read = connection.run("PRAGMA foreign_keys", {}, keys); !read) return read;
   const sql::ParsedStatement s = sql::parse_statement(statement.sql);
-  const std::string marked =
-      sql::LegacyAlter::marked(s.text.substr(s.tokens.front().end()), std::get<int64_t>(keys.at(0, 0)) != 0);
+  const std::string marked = sql::with_seals(sql::LegacyAlter::marked("", std::get<int64_t>(keys.at(0, 0)) != 0))
+                                 .append(s.text.substr(s.tokens.front().end()));
   const auto for_temporary_tables = [&](int on) {
     (void)connection.with_inner(
         [&](sqlite3* inner) { ::sqlite3_db_config(inner, SQLITE_DBCONFIG_LEGACY_ALTER_TABLE, on, nullptr); });

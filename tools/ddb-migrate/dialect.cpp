@@ -44,7 +44,7 @@ class Rewriter {
   Rewriter(migrate::Trace& trace, bool again) : trace_{trace}, again_{again} {}
 
   Result<void> rewrite(migrate::Script& script) {
-    if (sql::has_comment(script.text, in_sqlite_already)) return trace_.run(script, migrate::Trace::Takes::definitions);
+    if (is_in_sqlite(Dialect::postgresql, script)) return trace_.run(script, migrate::Trace::Takes::definitions);
     out_ = {script.file, {}, script.line};
     line_ = script.line;
     size_t line = script.line;  // of `passed`
@@ -308,6 +308,10 @@ Dialect dialect_of(const std::string& option, const std::vector<std::string>& pa
                           : paths.empty() ? is_noted("migrations")
                                           : std::ranges::any_of(paths, is_noted);
   return postgresql ? Dialect::postgresql : Dialect::sqlite;
+}
+
+bool is_in_sqlite(Dialect dialect, const migrate::Script& script) {
+  return dialect == Dialect::sqlite || sql::has_comment(script.text, in_sqlite_already);
 }
 
 Result<std::vector<migrate::Migration>> in_sqlite(Dialect dialect, const sql::Schema& before,

@@ -15,6 +15,9 @@ enum class Dialect : uint8_t { sqlite, postgresql };
 /// `option`: of --dialect. If it is empty, what Prisma or Drizzle have noted in one of the directories, and else SQLite's.
 Dialect dialect_of(const std::string& option, const std::vector<std::string>& paths);
 
+/// True if the script runs as it is, because all are in SQLite's dialect or a comment in it says so.
+bool is_in_sqlite(Dialect dialect, const migrate::Script& script);
+
 /// The migrations in SQLite's words, for a database that has the schema `before`; checksums stay, and statements stay on their lines.
 /// bad_data: "FILE:LINE: why a statement has no such words".
 Result<std::vector<migrate::Migration>> in_sqlite(Dialect dialect, const sql::Schema& before,

@@ -41,7 +41,7 @@ std::string time_of_start() {
 }
 
 Result<void> lint(cli::Context& context, const LintOptions& options) {
-  const auto migrations = read_migrations(options.files);
+  const auto migrations = read_migrations(context, options.files, options.dialect);
   if (!migrations) return std::unexpected(migrations.error());
   auto schema = schema_before(options.schema);
   if (!schema) return std::unexpected(schema.error());

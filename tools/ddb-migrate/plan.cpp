@@ -199,7 +199,7 @@ class Planner {
 
 Result<void> plan(cli::Context& context, server::Cluster& cluster, const std::string& database, const std::string& pattern,
                   const std::vector<std::string>& files, Dialect dialect, bool rows) {
-  auto migrations = read_migrations(files);
+  auto migrations = read_migrations(context, files, dialect);
   if (!migrations) return std::unexpected(migrations.error());
   Planning shared{{context, !pattern.empty()}, {cluster.loop(), cluster.options()}, *std::move(migrations), dialect, rows};
   gateway::Gateway gateway{cluster.loop(), cluster.options()};

@@ -1,14 +1,19 @@
 #include "read_files.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
 #include <filesystem>
 #include <memory>
 
 #include "shell/text_decoder.hpp"
+#include "sql/parse/statement.hpp"
+#include "sql/schema_text/mark_seals.hpp"
 
 namespace ddb::migration {
 
@@ -39,6 +44,29 @@ Result<std::vector<std::string>> files_in(const std::string& directory) {
   return files;
 }
 
+/// A file that has run somewhere cannot get a PRAGMA, because its checksum would change. So the environment can say it.
+void screen_comments(cli::Context& context, migrate::Script& script) {
+  sql::CommentScreen screen;
+  if (std::getenv("DDB_UNSEALED_MARKS") != nullptr) screen.note(sql::StatementKind::pragma, "PRAGMA unsealed_marks = ON");
+  sql::StatementSplitter splitter;
+  splitter.feed(script.text);
+  script.text.clear();
+  const auto add = [&](std::string_view statement) {
+    const sql::ParsedStatement s = sql::parse_statement(statement);
+    const bool defines = s.head.kind == sql::StatementKind::create || s.head.kind == sql::StatementKind::alter;
+    const auto screened = defines ? screen.screen(statement, true) : sql::CommentScreen::Definition{std::string{statement}, ""};
+    if (!screened.warning.empty()) {
+      const auto lines_before = static_cast<size_t>(std::ranges::count(statement.substr(0, s.tokens.front().offset), '\n'));
+      context.note(fmt::format("{}:{}: {}, or with DDB_UNSEALED_MARKS=1", script.file,
+                               script.line + splitter.line() - 1 + lines_before, screened.warning));
+    }
+    script.text += screened.text;
+    screen.note(s.head.kind, statement);
+  };
+  for (std::string_view statement; splitter.next(statement);) add(statement);
+  add(splitter.rest());
+}
+
 }  // namespace
 
 Result<migrate::Script> read_script(const std::string& path) {
@@ -58,7 +86,8 @@ Result<migrate::Script> read_script(const std::string& path) {
   }
 }
 
-Result<std::vector<migrate::Migration>> read_migrations(const std::vector<std::string>& paths) {
+Result<std::vector<migrate::Migration>> read_migrations(cli::Context& context, const std::vector<std::string>& paths,
+                                                        Dialect dialect) {
   std::vector<migrate::Script> scripts;
   for (std::string path : paths.empty() ? std::vector<std::string>{default_directory} : paths) {
     while (path.size() > 1 && path.ends_with('/')) path.pop_back();
@@ -74,7 +103,12 @@ Result<std::vector<migrate::Migration>> read_migrations(const std::vector<std::s
       scripts.push_back(*std::move(script));
     }
   }
-  return migrate::migrations_of(std::move(scripts));
+  auto migrations = migrate::migrations_of(std::move(scripts));
+  if (!migrations) return migrations;
+  for (migrate::Migration& migration : *migrations)
+    for (migrate::Script* const script : {&migration.up, migration.down ? &*migration.down : nullptr})
+      if (script != nullptr && is_in_sqlite(dialect, *script)) screen_comments(context, *script);
+  return migrations;
 }
 
 }  // namespace ddb::migration

@@ -49,7 +49,7 @@ struct Inputs {
   Worker::Bounds bounds{};
 };
 
-Result<Inputs> read_inputs(const RollOut& order) {
+Result<Inputs> read_inputs(cli::Context& context, const RollOut& order) {
   using Verb = RollOut::Verb;
   const uint64_t jobs = order.fleet.pattern.empty() ? 1 : order.fleet.jobs;
   Inputs inputs{.bounds = {.rate = order.rate == 0 ? 0 : std::max<uint64_t>(order.rate / jobs, 1), .condition = order.condition}};
@@ -59,7 +59,7 @@ Result<Inputs> read_inputs(const RollOut& order) {
     inputs.bounds.until = *until;
   }
   if (order.verb != Verb::start && order.verb != Verb::revert && order.verb != Verb::baseline) return inputs;
-  auto migrations = read_migrations(order.files);
+  auto migrations = read_migrations(context, order.files, order.dialect);
   if (!migrations) return std::unexpected(migrations.error());
   inputs.migrations = *std::move(migrations);
   return inputs;
@@ -263,7 +263,7 @@ class Run {
 
 Result<void> roll_out(cli::Context& context, server::Cluster& cluster, const RollOut& order) {
   const bool many = !order.fleet.pattern.empty();
-  const auto inputs = read_inputs(order);
+  const auto inputs = read_inputs(context, order);
   if (!inputs) return std::unexpected(inputs.error());
   gateway::Gateway gateway{cluster.loop(), cluster.options()};
   gateway.list_sessions();

@@ -61,6 +61,7 @@ class Filter {
     auto session = named != nullptr ? source_.own()->session(*named, session_options()) : source_.session(session_options());
     if (!session) return std::unexpected(session.error());
     session_ = std::move(*session);
+    session_->screen_comments();
     if (auto chosen = session_->migration(options_.migration); !chosen) return chosen;
     Script script{*session_, context_.out(), script_options()};
     shell::Outlet outlet{context_.out(), screen(), loop_, source_.fibers()};

@@ -33,6 +33,20 @@ SqlResult<std::shared_ptr<Statement>> statement_of_tree(const Node& root, const 
   return statement;
 }
 
+/// A command is read without comments, as above. A definition in SQLite's dialect keeps them. `refusal`: that of the grammar, if any.
+SqlResult<std::shared_ptr<Statement>> statement_in_dialect(Reading reading, const SqlError* refusal) {
+  const bool has_comments = may_have_comments(reading.text);
+  const std::string blank = has_comments ? without_comments(reading.text) : std::string{reading.text};
+  const std::string screened = has_comments ? with_screened_comments(reading.text) : blank;
+  reading.text = blank;
+  if (auto read = refusal != nullptr ? respelled_command(reading, *refusal) : nullptr; !read || *read) return read;
+  reading.text = screened;
+  if (auto read = refusal != nullptr ? definition_in_dialect(reading, *refusal) : nullptr; !read || *read) return read;
+  auto sql = in_sqlite(with_temporary_names(reading.text, reading));  // PRAGMA and its like
+  if (!sql) return std::unexpected(sql.error());
+  return Statement::of(reading.text, {.sql = *std::move(sql), .by_tree = false});
+}
+
 }  // namespace
 
 SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, SqlResult<Tree> tree) {
@@ -58,12 +72,7 @@ SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading) try
   if (is_query(reading.text) && !(tree && into_clause(tree->root()))) return query_statement(reading, std::move(tree));
   if (tree)
     if (auto read = statement_of_tree(tree->root(), reading); !read || *read) return read;
-  if (!tree)
-    for (const auto reader : {respelled_command, definition_in_dialect})
-      if (auto read = reader(reading, tree.error()); !read || *read) return read;
-  auto sql = in_sqlite(with_temporary_names(reading.text, reading));  // PRAGMA and its like
-  if (!sql) return std::unexpected(sql.error());
-  return Statement::of(reading.text, {.sql = *std::move(sql), .by_tree = false});
+  return statement_in_dialect(reading, tree ? nullptr : &tree.error());
 } catch (const sql::MissingLibrary& error) {  // for a collation or a literal
   return refuse(error.error());
 }

@@ -3,10 +3,13 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <vector>
 
 #include "pg/parse/scan.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/parse/statement.hpp"
+#include "sql/schema_text/mark_seals.hpp"
 
 namespace ddb::pg {
 
@@ -103,6 +106,22 @@ std::string without_comments(std::string_view statement) {
     at = token.end();
   }
   return out;
+}
+
+std::string with_screened_comments(std::string_view statement) {
+  const std::string blank = without_comments(statement);
+  std::string text{statement};
+  std::vector<Token> hidden;
+  for (size_t at = 0; const Token& token : scan(statement)) {
+    const size_t gap = token.offset - at;
+    if (!sql::is_blank(statement.substr(at, gap))) text.replace(at, gap, blank, at, gap);
+    if (token.form == Form::escaped || token.form == Form::dollars) hidden.push_back(token);
+    at = token.end();
+  }
+  for (const Token& token : hidden) text.replace(token.offset, token.size, token.size, '0');
+  text = sql::with_plain_comments(text);
+  for (const Token& token : hidden) text.replace(token.offset, token.size, statement.substr(token.offset, token.size));
+  return text;
 }
 
 bool quote_as_names(std::string& sql) {

@@ -17,7 +17,9 @@ std::string with_plain_strings(std::string_view statement);
 std::string with_single_spaces(std::string_view expression);
 /// A statement with spaces in place of its comments. Offsets and lines stay.
 std::string without_comments(std::string_view statement);
-/// The same statement without anything that begins or ends a comment, except in quoted names.
+/// As sql::with_plain_comments(), whose lexer knows neither E'a' nor $$a$$. Nested comments become spaces. Offsets stay.
+std::string with_screened_comments(std::string_view statement);
+/// A statement without anything that begins or ends a comment, except in quoted names.
 std::string fit_for_comment(std::string_view statement);
 /// Gives the literals that fit_for_comment() has escaped their plain form again.
 std::string from_comment(std::string_view statement);

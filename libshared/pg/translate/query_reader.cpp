@@ -26,6 +26,7 @@
 #include "sql/parse/relation_names.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/read/as_of.hpp"
+#include "sql/schema_text/mark_seals.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/write/typed_values.hpp"
 
@@ -47,6 +48,7 @@ std::string_view verb_of(std::string_view statement) {
 SqlResult<Written> unread(const Reading& reading) {
   auto sql = in_sqlite(with_temporary_names(reading.text, reading));
   if (!sql) return std::unexpected(sql.error());
+  *sql = sql::with_plain_comments(*sql);
   const sql::StatementEffects effects = sql::effects_of(sql::parse_statement(*sql), reading.schema);
   return Written{.sql = *std::move(sql), .effects = effects, .by_tree = false};
 }

@@ -2,6 +2,7 @@
 // them (t/0002-layers.t). A name that ends in _begin is followed by a text and `mark_end`.
 #pragma once
 
+#include <array>
 #include <map>
 #include <optional>
 #include <string>
@@ -57,9 +58,24 @@ constexpr std::string_view definer_mark = "/* as owner */";
 constexpr std::string_view trigger_state_begin = "/* trigger ", view_timing_begin = "/* for the statement: ";
 constexpr std::string_view trigger_source_begin = "/* ", rule_source_begin = "/* rule: ";
 
-// Of a table in FROM, or one that is changed. These are never stored.
+// Of a table in FROM, or one that is changed. These are for the statement that runs.
 constexpr std::string_view view_path_begin = "/* through ";
 constexpr std::string_view locked_mark = "/* locked */";
+
+/// Stands directly before a mark in a text that leaves ddb (mark_seals.hpp).
+constexpr std::string_view mark_seal = "/*ddb*/";
+/// All marks but the expiry rule, which clients may write, and a trigger's source, which only its place tells.
+// clang-format off
+constexpr std::array sealed_marks{
+    comment_begin, typed_mark, row_type_begin, populated_begin, domain_begin, key_sequence_begin, key_sequence_comment_begin,
+    key_sequence_mode_begin, identity_always_mark, identity_by_default_mark, sequence_cache_begin, sequence_bytes_begin,
+    expression_source_begin, default_source_begin, label_order_mark, full_match_mark, not_valid_mark, exceptions_mark,
+    deferred_mark, immediate_mark, constraint_mark, no_constraint_mark, equal_nulls_mark, exclusion_begin, index_options_begin,
+    key_order_begin, foreign_keys_begin, set_columns_begin, own_columns_begin, own_defaults_begin, primary_mark,
+    trigger_partition_begin, partition_states_begin, partition_condition_mark, partition_key_mark, kind_begin,
+    names_outside_begin, view_source_begin, view_binding_begin, view_options_begin, definer_mark, trigger_state_begin,
+    view_timing_begin, rule_source_begin, view_path_begin, locked_mark};
+// clang-format on
 
 /// The block comments of SQL, or of a part of it that begins outside of a token. What literals, names and line comments hold is none.
 std::vector<std::string_view> comments_in(std::string_view sql);

@@ -73,6 +73,7 @@ Executed Dispatcher::execute(Request request, Delivery& delivery) {
     catalog_.count_statement(*txn_.present_schema(), time, answer ? nullptr : &answer.error().error, request.sql);
   }
   if (answer) answer->rows = delivery.rows();
+  if (answer && is_screened()) screen_->note(answer->kind, request.sql);
   return answer;
 }
 
@@ -146,12 +147,7 @@ Executed Dispatcher::dispatch_command(const ParsedStatement& s, const Request& r
     if (auto may = stack_.begin_nested_definition(); !may) return std::unexpected(may.error());
   }
   if (const auto access = access_statement(s)) return access_.run(s, *access);
-  if (const auto restored = defines ? with_key_orders_restored(s) : std::nullopt)
-    return definitions_.run(parse_statement(*restored));
-  if (const auto retyping =
-          defines && !settings_.options.converts_values ? with_converted_rows(s, *txn_.present_schema()) : std::nullopt)
-    return definitions_.run(parse_statement(*retyping));
-  if (defines) return definitions_.run(s, request.parameters);
+  if (defines) return dispatch_definition(s, request.parameters);
   switch (s.head.kind) {
     case StatementKind::empty: return result_of(s);
     case StatementKind::analyze:
@@ -169,13 +165,30 @@ Executed Dispatcher::dispatch_command(const ParsedStatement& s, const Request& r
   return result_of(s);  // nodes free space by themselves
 }
 
+Executed Dispatcher::dispatch_definition(const ParsedStatement& s, std::span<const Parameter> parameters) {
+  const auto [text, warning] = is_screened() && s.head.kind != StatementKind::drop
+                                   ? screen_->screen(s.text, block_.is_open())
+                                   : CommentScreen::Definition{.text = without_seals(s.text), .warning = ""};
+  auto defined = text == s.text ? define(s, parameters) : define(parse_statement(text), parameters);
+  if (defined && !warning.empty()) defined->warnings.push_back(warning);
+  if (!defined && text.size() != s.text.size()) defined.error().position.reset();  // it would be one in another text
+  return defined;
+}
+
+Executed Dispatcher::define(const ParsedStatement& s, std::span<const Parameter> parameters) {
+  if (const auto restored = with_key_orders_restored(s)) return definitions_.run(parse_statement(*restored));
+  if (const auto retyping = settings_.options.converts_values ? std::nullopt : with_converted_rows(s, *txn_.present_schema()))
+    return definitions_.run(parse_statement(*retyping));
+  return definitions_.run(s, parameters);
+}
+
 Executed Dispatcher::dispatch_pragma(const ParsedStatement& s, const Request& request, Delivery& delivery) {
   if (auto wrong = pragma_syntax_error(s)) return std::unexpected(*std::move(wrong));
   const bool repairs = s.head.pragma.name == "type_repair";
   if (!repairs && s.head.pragma.name != "type_check") return pragmas_.run(s, delivery, request.options);
   if (repairs && (block_.is_open() || stack_.is_running()))
     return refuse("PRAGMA type_repair cannot run in a transaction", Code::refused);
-  TypeCommands types{*this, [this](const std::string& sql, Delivery& rows) { return execute({sql}, rows); }};
+  TypeCommands types{*this, [this](const std::string& sql, Delivery& rows) { return execute({with_seals(sql)}, rows); }};
   return repairs ? delivery.finish(types.repair(s)) : types.check(s, delivery);
 }
 

@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "sql/schema_text/mark_seals.hpp"
 #include "sql/session/definition_runner.hpp"
 #include "sql/session/pragma_runner.hpp"
 #include "sql/session/system_tables.hpp"
@@ -35,6 +36,8 @@ class Dispatcher : private SessionContext {
   /// Returns the columns that a statement would return.
   SqlResult<std::vector<ColumnInfo>> describe(const ParsedStatement& s, const ViewPaths* paths = nullptr);
   void rollback();
+  /// As Session::screen_comments().
+  void screen_comments() { screen_.emplace(); }
 
   ReadTime& time() { return time_; }
   TransactionBlock& block() { return block_; }
@@ -53,9 +56,13 @@ class Dispatcher : private SessionContext {
   Executed dispatch(const Request& request, Delivery& delivery);
   Executed dispatch_parsed(const ParsedStatement& s, const Request& request, Delivery& delivery);
   Executed dispatch_command(const ParsedStatement& s, const Request& request, Delivery& delivery);
+  Executed dispatch_definition(const ParsedStatement& s, std::span<const Parameter> parameters);
+  Executed define(const ParsedStatement& s, std::span<const Parameter> parameters);
   Executed dispatch_pragma(const ParsedStatement& s, const Request& request, Delivery& delivery);
   Executed explain_route(const ParsedStatement& s, const RouteStatement& route, Request request, Delivery& delivery);
   Executed run_postponed(const ParsedStatement& s);
+  /// The statements that functions and triggers run have been translated, and their marks are ddb's.
+  bool is_screened() const { return screen_ && !stack_.is_running(); }
 
   // Each uses only those above it.
   ReadTime time_{*this};
@@ -72,6 +79,7 @@ class Dispatcher : private SessionContext {
   RightsPragmas rights_{*this, block_, access_, commands_};
   PragmaRunner pragmas_{*this, time_, block_, runner_, checker_, name_, rights_};
 
+  std::optional<CommentScreen> screen_;  // nullopt: ddb itself writes the statements
   std::optional<SqlError> lost_;
   std::chrono::steady_clock::time_point yielded_at_{};
 };
