@@ -77,7 +77,7 @@ Result<void> Exactness::check_roles(const sql::Schema& restored) const {
   if (!saved) return std::unexpected(saved.error());
   Prerequisites needed;
   if (restored.access) needed.add_roles_of(*saved, *restored.access);
-  for (const auto& [id, trigger] : restored.triggers) needed.add_roles_of(*saved, trigger);
+  for (const auto& [id, policy] : restored.policies) needed.add_roles_of(*saved, policy);
   const auto change = needed.first_change(roles_, is_same_cluster_);
   return change ? inexact(*change, "provide the role under its former name") : Result<void>{};
 }
@@ -90,7 +90,7 @@ Result<void> Exactness::check_namesakes(const sql::Schema& present, bool has_sam
   for (const uint64_t id : ids_in(selected_.databases.front().schema)) {
     const bool is_sequence = saved.tables.contains(id) && sql::Sequence::of(saved.tables.at(id));
     if (selected_.needed.contains(id) && !is_sequence) continue;
-    const uint64_t namesake = id_of_name(present, std::string{sql::stored_name_of_object(saved, id)});
+    const uint64_t namesake = present.relation_id(std::string{sql::stored_name_of_object(saved, id)});
     if (namesake == 0 || (has_same_ids && namesake == id)) continue;
     if (statements_of(saved, *saved_roles, id) != statements_of(present, roles_, namesake))
       return inexact(sql::describe_object(present, namesake) + " exists, with another definition or other rights",
@@ -114,8 +114,10 @@ Result<void> Exactness::check_prerequisites(const sql::Schema& returning, const 
   for (const auto& [id, view] : returning.views) queries += view.sql + "\n";
   needed.add_called_by(saved, expressions + queries);
   for (const auto& [id, trigger] : returning.triggers) queries += trigger.sql + "\n";
+  for (const auto& [id, policy] : returning.policies)
+    queries += fmt::format("{}\n{}\n{}\n", sql::quote_name(saved.relation_name(policy.table)), policy.visible, policy.check);
   needed.add_named_by(saved, queries);
-  const auto returns = [&](const std::string& name) { return id_of_name(chosen, name) != 0; };
+  const auto returns = [&](const std::string& name) { return chosen.relation_id(name) != 0; };
   const auto change = needed.first_change(present, has_same_ids, returns);
   return change ? inexact(*change, "undo that change first") : Result<void>{};
 }
@@ -154,6 +156,7 @@ Result<void> Exactness::check_objects(const FittedObjects& fitted, const sql::Sc
     returning.put(*selected_.whole.find_object(name));
     for (const sql::Trigger* const trigger : sql::triggers_on(selected_.whole, name))
       returning.triggers.emplace(trigger->id, *trigger);
+    for (const sql::Policy* const policy : selected_.whole.policies_on(name)) returning.policies.emplace(policy->id, *policy);
   }
   if (ids_in(returning).empty()) return {};
   if (const std::string name = taken_key_name(returning, present); !name.empty())

@@ -7,6 +7,7 @@
 #include <iterator>
 #include <memory>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -21,7 +22,7 @@
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/comments.hpp"
 #include "sql/schema_text/partition_tree.hpp"
-#include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
@@ -105,7 +106,10 @@ class Comparison {
         add(Loss::Kind::replaced_table, table.name).restore = {table.name};
       }
     }
-    for (const auto& [id, trigger] : was_.triggers) compare(trigger);
+    std::set<uint64_t> attached;  // triggers and policies, in order of creation
+    attached.insert_range(std::views::keys(was_.triggers));
+    attached.insert_range(std::views::keys(was_.policies));
+    for (const uint64_t id : attached) was_.triggers.contains(id) ? compare(was_.triggers.at(id)) : compare(was_.policies.at(id));
     // A column needs its type, and returns only by hand, from a copy. The views, indexes and triggers that use it come after that.
     const auto is_other = [](const Loss& loss) { return loss.kind != Loss::Kind::column; };
     const auto columns = std::ranges::stable_partition(losses_.begin() + first, losses_.end(), is_other);
@@ -141,39 +145,48 @@ class Comparison {
     return loss;
   }
 
-  /// A change of a policy stores it in a new trigger. Returns that; nullptr: the policy was dropped.
-  const sql::Trigger* successor_of(const sql::Trigger& was, const sql::Policy& policy) const {
+  /// A change of a policy gives it a new id. Returns the changed one; nullptr: the policy was dropped.
+  const sql::Policy* successor_of(const sql::Policy& was, const std::string& table) const {
     const auto rules = [](const sql::Policy& one) {
       return std::tie(one.command, one.permissive, one.visible, one.check, one.roles);
     };
-    for (const sql::Trigger* const other : sql::triggers_on(is_, descriptor_of(was).relation)) {
-      const auto now = sql::Policy::of(*other);
-      if (now && (now->name == policy.name || (!was_.triggers.contains(other->id) && rules(*now) == rules(policy)))) return other;
-    }
+    for (const sql::Policy* const now : is_.policies_on(table))
+      if (!now->is_switch() && (now->name == was.name || (!was_.policies.contains(now->id) && rules(*now) == rules(was))))
+        return now;
     return nullptr;
   }
 
-  /// A changed policy is no loss, unless it has lost roles, as by DROP OWNED.
-  void compare(const sql::Trigger& was) {
-    if (is_.triggers.contains(was.id) || !is_there(was.table) || !is_there(descriptor_of(was).relation)) return;
-    const auto policy = sql::Policy::of(was);
-    const sql::Trigger* const successor = policy ? successor_of(was, *policy) : nullptr;
-    const auto is_namesake = [&](const auto& other) {
-      return sql::same_name(other.second.name, was.name) || is_same_trigger(other.second, was);
-    };
-    if (successor != nullptr ? sql::Policy::of(*successor)->roles.size() >= policy->roles.size()
-                             : !policy && std::ranges::any_of(is_.triggers, is_namesake))
-      return;
-    std::string definition = was.sql;
-    if (successor != nullptr)
-      definition = fmt::format("BEGIN; DROP TRIGGER {}; {}; COMMIT", sql::quote_name(successor->name), was.sql);
+  Loss& add_trigger(const sql::Trigger& was) {
     Loss& loss = add(Loss::Kind::trigger, was.name);
-    loss.definition = std::move(definition);
-    loss.is_policy = policy.has_value();
+    loss.definition = was.sql;
     loss.prerequisites.add(was_, was.table, was.sql);
     loss.prerequisites.add_named_by(was_, was.sql);
+    return loss;
+  }
+
+  void compare(const sql::Trigger& was) {
+    if (is_.triggers.contains(was.id) || !is_there(was.table) || !is_there(descriptor_of(was).relation)) return;
+    const auto is_same = [&](const auto& other) { return is_same_trigger(other.second, was); };
+    if (is_.trigger_id(was.name) == 0 && std::ranges::none_of(is_.triggers, is_same))
+      add_trigger(was).prerequisites.add_free_name(was);
+  }
+
+  /// A changed policy is no loss, unless it has lost roles, as by DROP OWNED.
+  void compare(const sql::Policy& was) {
+    const std::string table{was_.relation_name(was.table)};
+    if (is_.policies.contains(was.id) || !is_there(table)) return;
+    if (was.is_switch()) {
+      if (is_.trigger_id(was.trigger) == 0) add_trigger(sql::as_trigger(was, was_));
+      return;
+    }
+    const sql::Policy* const successor = successor_of(was, table);
+    if (successor != nullptr && successor->roles.size() >= was.roles.size()) return;
+    Loss& loss = add_trigger(sql::as_trigger(was, was_));
+    loss.is_policy = true;
     loss.prerequisites.add_roles_of(roles_, was);
-    successor != nullptr ? loss.prerequisites.add_replaced(*successor) : loss.prerequisites.add_free_name(was);
+    if (successor == nullptr) return loss.prerequisites.add_free_name(table, was);
+    loss.definition = fmt::format("BEGIN; DROP TRIGGER {}; {}; COMMIT", sql::quote_name(successor->trigger), loss.definition);
+    loss.prerequisites.add_replaced(table, *successor);
   }
 
   /// DROP OWNED takes the rights on others' objects in the same change as the role's own objects.

@@ -16,7 +16,7 @@
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/partition_tree.hpp"
-#include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
@@ -94,13 +94,22 @@ class Closure {
     add_source(trigger.sql);
   }
 
-  /// Its triggers, the query of a materialized view, and partitions.
+  void add(const sql::Policy& policy) {
+    if (!chosen_.schema.policies.emplace(policy.id, policy).second) return;
+    const sql::Restore within{home_, sql::as_trigger(policy, chosen_.schema).identity.schema};
+    add_source(policy.visible);
+    add_source(policy.check);
+  }
+
+  /// Its triggers and policies, the query of a materialized view, and partitions.
   void add_parts_of(const std::string& name) {
     for (const sql::Trigger* trigger : saved_.triggers_of(name)) add(*trigger);
+    for (const sql::Policy* policy : saved_.policies_on(name)) add(*policy);
     for (const sql::Partition& below : sql::partitions_of(saved_, name)) {
       chosen_.needed.insert(below.id);
       add(saved_.views.at(below.id));
       for (const sql::Trigger* trigger : sql::triggers_on(saved_, below.name)) add(*trigger);
+      for (const sql::Policy* policy : saved_.policies_on(below.name)) add(*policy);
     }
     need(name + std::string{sql::materialized_query_suffix});
   }
@@ -219,19 +228,20 @@ class Closure {
 /// A copy without its policies would show all rows to those who have rights on it.
 Result<void> add_policies(const sql::Schema& saved, const sql::Table& table, const sql::Table& copy, const RenamePolicy& rename,
                           Closure& closure) {
-  const std::string& name = copy.name;
-  for (const sql::Trigger* trigger : saved.triggers_of(table.name)) {
-    const auto note = sql::SecurityNote::of(*trigger);
-    if (!note) continue;
-    std::string text = note->create_text(closure.schema(), name);
-    if (const auto policy = rename ? sql::Policy::of(*trigger) : std::nullopt) {
-      const auto renamed = rename(saved, *policy, copy);
-      if (!renamed) return std::unexpected(renamed.error());
-      text = renamed->create_text(closure.schema(), name);
-    }
-    closure.add(sql::Trigger{trigger->id, sql::parse_statement(text).head.object.back(), name, text});
+  for (const sql::Policy* const policy : saved.policies_on(table.name)) {
+    auto renamed = rename && !policy->is_switch() ? rename(saved, *policy, copy) : Result<sql::Policy>{*policy};
+    if (!renamed) return std::unexpected(renamed.error());
+    renamed->trigger = sql::free_trigger_name(*renamed, closure.schema(), copy.name);
+    closure.add(*renamed);
   }
   return {};
+}
+
+/// Takes a table or another object out of `schema`, with its triggers and policies.
+void erase_with_parts(sql::Schema& schema, uint64_t id, const std::string& name) {
+  std::erase_if(schema.triggers, [&](const auto& entry) { return sql::same_name(entry.second.table, name); });
+  std::erase_if(schema.policies, [&](const auto& entry) { return entry.second.table == id; });
+  schema.erase(id);
 }
 
 /// J41. Sorts the chosen partitions of one root into those that the database has, and those that have to return to it.
@@ -252,8 +262,7 @@ Result<void> fit_partitions(const ChosenObjects& chosen, const sql::Table& root,
     if (is_named && !is_root_named) fitted.wanted_rows[root.id].push_back(partition.condition);
     const bool is_renamed = !is_named && std::ranges::count(now, partition.condition, &sql::Partition::condition) > 0;
     if (!is_in_use && !is_renamed) fitted.partitions.push_back(partition.name);
-    std::erase_if(fitted.fresh.triggers, [&](const auto& entry) { return sql::same_name(entry.second.table, partition.name); });
-    fitted.fresh.erase(partition.id);
+    erase_with_parts(fitted.fresh, partition.id, partition.name);
   }
   return {};
 }
@@ -300,8 +309,7 @@ Result<FittedObjects> fit_objects(const ChosenObjects& chosen, const sql::Schema
     if (!merges && !chosen.needed.contains(id))
       return fail(Code::exists, "table " + name + " exists already",
                   "add the rows that it lacks with --missing, or give the restored one another name with --as");
-    std::erase_if(fitted.fresh.triggers, [&](const auto& entry) { return sql::same_name(entry.second.table, name); });
-    fitted.fresh.erase(id);
+    erase_with_parts(fitted.fresh, id, name);
     return {};
   };
   for (const auto& [id, table] : chosen.schema.tables) {

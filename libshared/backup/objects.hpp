@@ -28,7 +28,7 @@ struct ChosenObjects {
 /// higher layer reads.
 using RenamePolicy = std::function<Result<sql::Policy>(const sql::Schema& saved, sql::Policy policy, const sql::Table& renamed)>;
 
-/// `as`: another name for the one table, which then comes without partitions and without triggers but those of its policies; empty: none.
+/// `as`: another name for the one table, which then comes with its policies, but without partitions and triggers; empty: none.
 /// `when`: the moment, for messages. Errors: not_found; refused: a table is being migrated; usage: a view cannot get another name.
 Result<ChosenObjects> choose_objects(const sql::Schema& saved, const std::vector<std::string>& names, const std::string& as,
                                      const std::string& when, const RenamePolicy& rename_policy = {});

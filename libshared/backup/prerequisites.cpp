@@ -12,6 +12,7 @@
 #include "sql/parse/lexer.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/partition_tree.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -48,7 +49,7 @@ std::multiset<std::string> statements_of(const sql::Schema& schema, const sql::A
   const std::vector<std::string> rights = sql::restoring_statements(schema, roles, id);
   std::multiset<std::string> all{rights.begin(), rights.end()};
   const std::string name{sql::stored_name_of_object(schema, id)};
-  for (const sql::Trigger* const trigger : sql::triggers_on(schema, name)) all.insert(trigger->sql);
+  for (const sql::Trigger& trigger : sql::stored_triggers_on(schema, name)) all.insert(trigger.sql);
   if (const auto partition = sql::Partition::find(schema, name)) {
     const sql::TableDescriptor& root = descriptor_of(*schema.find_table(partition->root));
     for (const auto& check : root.checks)
@@ -64,12 +65,6 @@ std::multiset<std::string> statements_of(const sql::Schema& schema, const sql::A
     if (const sql::Table* const sequence = schema.find_table(owned); sequence != nullptr && sequence->id != id)
       all.merge(statements_of(schema, roles, sequence->id));
   return all;
-}
-
-uint64_t id_of_name(const sql::Schema& schema, const std::string& name) {
-  const sql::Table* const table = schema.find_table(name);
-  const sql::SchemaObject* const object = schema.find_object(name);
-  return table != nullptr ? table->id : object != nullptr ? object->id : 0;
 }
 
 Prerequisites::Object& Prerequisites::add(const sql::Schema& saved, uint64_t id, const std::set<sql::PossibleName>& names) {
@@ -90,7 +85,7 @@ Prerequisites::Object& Prerequisites::add(const sql::Schema& saved, uint64_t id,
 }
 
 void Prerequisites::add(const sql::Schema& saved, const std::string& name, std::string_view text) {
-  if (const uint64_t id = id_of_name(saved, name); id != 0)
+  if (const uint64_t id = saved.relation_id(name); id != 0)
     add(saved, id, sql::possible_names(text)).is_target = saved.tables.contains(id) || saved.views.contains(id);
 }
 
@@ -116,9 +111,8 @@ void Prerequisites::add_role(const sql::Access& saved, uint64_t id) {
   if (const sql::Role* const role = saved.find(id)) roles_[id] = role->name;
 }
 
-void Prerequisites::add_roles_of(const sql::Access& saved, const sql::Trigger& trigger) {
-  const auto policy = sql::Policy::of(trigger);
-  for (const std::string& name : policy ? policy->roles : std::vector<std::string>{})
+void Prerequisites::add_roles_of(const sql::Access& saved, const sql::Policy& policy) {
+  for (const std::string& name : policy.roles)
     if (const sql::Role* const role = saved.find(name)) roles_[role->id] = name;
 }
 
@@ -147,17 +141,20 @@ std::optional<std::string> Prerequisites::first_change(const sql::Access& presen
 
 std::optional<std::string> Prerequisites::first_change(const sql::Schema& present, bool has_same_ids,
                                                        const Returns& returns) const {
-  if (replaced_ && std::ranges::none_of(present.triggers, [&](const auto& one) { return one.second.sql == replaced_->sql; }))
+  const auto is_replaced = [&](sql::Policy now) {
+    now.id = replaced_->second.id, now.table = replaced_->second.table;  // a rebuilt table gives it new ones
+    return now == replaced_->second;
+  };
+  if (replaced_ && std::ranges::none_of(sql::policies_of(present, replaced_->first), is_replaced))
     return "the policy has changed since";
+  for (const auto& [table, name] : policies_)
+    if (std::ranges::contains(sql::policies_of(present, table), name, &sql::Policy::name))
+      return fmt::format("table {} has a policy {} again", table, name);
   for (const sql::Trigger& saved : triggers_) {
     const std::string& relation = descriptor_of(saved).relation;
-    const auto policy = sql::Policy::of(saved);
-    for (const sql::Trigger* const other : sql::triggers_on(present, relation)) {
-      if (const auto now = policy ? sql::Policy::of(*other) : std::nullopt; now && now->name == policy->name)
-        return fmt::format("table {} has a policy {} again", relation, policy->name);
+    for (const sql::Trigger* const other : sql::triggers_on(present, relation))
       if (is_same_trigger(saved, *other) && descriptor_of(saved).function != descriptor_of(*other).function)
         return fmt::format("table {} has a trigger {} again", relation, saved.identity.name);
-    }
   }
   for (const auto& [id, object] : objects_) {
     const std::string_view name_now = has_same_ids ? sql::stored_name_of_object(present, id) : "";

@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "sql/parse/possible_names.hpp"
@@ -21,9 +22,6 @@ bool is_same_trigger(const sql::Trigger& one, const sql::Trigger& other);
 /// The statements that make an object, with its constraints, indexes, sequences, triggers, policies and rights, in no particular order.
 std::multiset<std::string> statements_of(const sql::Schema& schema, const sql::Access& roles, uint64_t id);
 
-/// Zero: the schema has nothing of this name.
-uint64_t id_of_name(const sql::Schema& schema, const std::string& name);
-
 /// It does not refer to the schemas that it is given.
 class Prerequisites {
  public:
@@ -33,14 +31,16 @@ class Prerequisites {
   void add_called_by(const sql::Schema& saved, std::string_view text);
   /// Adds all that `text` may name. That can be too much, but never too little.
   void add_named_by(const sql::Schema& saved, std::string_view text);
-  /// Demands that no other policy or trigger has the name of this one. Their stored names may differ, so nothing else refuses that.
+  /// Demands that no other trigger has the name of this one. Their stored names may differ, so nothing else refuses that.
   void add_free_name(const sql::Trigger& trigger) { triggers_.push_back(trigger); }
-  /// Demands that a policy which the undo drops is still as it was, so that no later change is lost.
-  void add_replaced(const sql::Trigger& policy) { replaced_ = policy; }
+  /// Demands the same for a policy of this table.
+  void add_free_name(const std::string& table, const sql::Policy& policy) { policies_.emplace(table, policy.name); }
+  /// Demands that a policy of this table, which the undo drops, is still as it was, so that no later change is lost.
+  void add_replaced(const std::string& table, const sql::Policy& policy) { replaced_.emplace(table, policy); }
   /// Adds a role of `saved`, if it has one with this id.
   void add_role(const sql::Access& saved, uint64_t id);
-  /// Adds the roles that a trigger is for, if it stores a policy.
-  void add_roles_of(const sql::Access& saved, const sql::Trigger& trigger);
+  /// Adds the roles that a policy is for.
+  void add_roles_of(const sql::Access& saved, const sql::Policy& policy);
   /// Adds all roles that `rights` are for.
   void add_roles_of(const sql::Access& saved, const sql::Access& rights);
 
@@ -72,7 +72,8 @@ class Prerequisites {
   std::map<uint64_t, Object> objects_;
   std::map<uint64_t, std::string> roles_;
   std::vector<sql::Trigger> triggers_;
-  std::optional<sql::Trigger> replaced_;
+  std::multimap<std::string, std::string> policies_;  // their names, by table
+  std::optional<std::pair<std::string, sql::Policy>> replaced_;
 };
 
 }  // namespace ddb::backup

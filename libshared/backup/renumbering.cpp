@@ -35,6 +35,7 @@ void each_id(sql::Schema& schema, const std::function<void(uint64_t&)>& visit) {
   for (const auto objects : sql::object_maps)
     for (auto& [id, object] : schema.*objects) visit(object.id);
   for (auto& [id, trigger] : schema.triggers) visit(trigger.id);
+  for (auto& [id, policy] : schema.policies) visit(policy.id), visit(policy.table);
   for (sql::OpenMigration& open : schema.open) {
     for (sql::SchemaObject& object : open.next.objects) visit(object.id);
     for (sql::Trigger& trigger : open.next.triggers) visit(trigger.id);
@@ -86,6 +87,7 @@ sql::Schema Renumbering::objects(uint64_t version, Timestamp now) const {
   sort_by_id(schema.tables);
   for (const auto map : sql::object_maps) sort_by_id(schema.*map);
   sort_by_id(schema.triggers);
+  sort_by_id(schema.policies);
   each_table(schema, [&](sql::Table& table) {
     table.version = version;
     table.since = now;

@@ -276,6 +276,7 @@ class Restorer {
     for (const auto& [id, table] : objects.tables) schema.tables.emplace(id, table);
     for (const auto& [id, object] : objects.objects()) schema.put(object);
     schema.triggers.merge(objects.triggers);
+    schema.policies.merge(objects.policies);
     sql::identify_objects(schema);
     if (const std::string name = scope_ == Scope::tables ? sql::misplaced_object(schema) : ""; !name.empty())
       return fail(Code::exists, "the name " + name + " now belongs to another schema",

@@ -31,7 +31,7 @@ void Successors::watch(const Prerequisites& needed) {
 void Successors::see(const sql::Schema& was, const sql::Schema& is, const sql::Access& roles) {
   for (Relation& relation : relations_ | std::views::values) {
     if (definition_of(was, relation.id) == nullptr) {
-      const uint64_t namesake = id_of_name(was, relation.name);
+      const uint64_t namesake = was.relation_id(relation.name);
       if (!relation.is_succeeded_by(namesake, was, roles)) continue;
       relation.id = namesake;
     }
@@ -44,7 +44,7 @@ std::optional<std::string> Successors::first_namesake(const Prerequisites& neede
                                                       const sql::Access& roles) const {
   for (const auto& [id, name] : needed.targets()) {
     const Relation& relation = relations_.at(id);
-    const uint64_t namesake = id_of_name(last, name);
+    const uint64_t namesake = last.relation_id(name);
     if (namesake == 0 && relation.name != name) return name + " has been renamed to " + relation.name;
     if (namesake != 0 && namesake != relation.id && !relation.is_succeeded_by(namesake, last, roles))
       return sql::describe_object(last, namesake) + " has been replaced by one with another definition or other rights";

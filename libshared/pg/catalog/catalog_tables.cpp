@@ -24,7 +24,6 @@
 #include "pg/type/list_text.hpp"
 #include "sql/access/grants.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/schema_text/firing_triggers.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -111,7 +110,7 @@ void pg_class(Rows& out, const Schema& schema) {
     out.set("reltype, relam, relhasindex, relchecks",
             {type_of_composite(table.name), heap, !indexes.empty(), checked.count(&table)});
     out.set("relhastriggers, relrowsecurity, relforcerowsecurity",
-            {keyed.contains(&table) || sql::has_firing_triggers(schema, table.name), enabled, forced});
+            {keyed.contains(&table) || schema.has_triggers(table.name), enabled, forced});
     out.set("relhasrules", {has_rules(schema, table.name) || find_query(schema, table.name) != nullptr});
     if (const auto partition = Partition::find(schema, table.name))
       out.set("relispartition, relpartbound", {true, shown_bound(*partition)});

@@ -9,7 +9,6 @@
 #include "pg/translate/binding.hpp"
 #include "pg/translate/view_source.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
-#include "sql/schema_text/row_security.hpp"
 
 namespace ddb::pg {
 
@@ -43,10 +42,12 @@ void add_triggers_and_policies(Rows& out, const Schema& schema) {
   for (const auto& [id, trigger] : schema.triggers) {
     const auto relation = relation_number(schema, trigger.table);
     if (!relation) continue;
-    if (sql::Policy::of(trigger)) out.add({in_policy, oid_of(id), 0, in_class, *relation, 0, "a"});
-    else if (const auto said = trigger_command(trigger); said && seen.emplace(*relation, said->name).second)
+    if (const auto said = trigger_command(trigger); said && seen.emplace(*relation, said->name).second)
       out.add({in_trigger, oid_of(id), 0, in_class, *relation, 0, "a"});
   }
+  for (const auto& [id, policy] : schema.policies)
+    if (!policy.is_switch() && schema.has_relation(policy.table))
+      out.add({in_policy, oid_of(id), 0, in_class, oid_of(policy.table), 0, "a"});
 }
 
 /// A view does not store these, so its source is bound again. Returns none if that fails.

@@ -11,7 +11,6 @@
 #include "pg/translate/view_changes.hpp"
 #include "pg/translate/view_source.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/schema_text/firing_triggers.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -23,7 +22,7 @@ namespace {
 using namespace catalog;
 
 bool is_changed_by_trigger(const Schema& schema, const sql::View& view, std::string_view event) {
-  return std::ranges::any_of(sql::firing_triggers(schema, view.name), [&](const sql::Trigger* trigger) {
+  return std::ranges::any_of(schema.triggers_of(view.name), [&](const sql::Trigger* trigger) {
     return trigger->identity.kind != sql::ObjectKind::rule && descriptor_of(*trigger).event == event;
   });
 }

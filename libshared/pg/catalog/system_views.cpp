@@ -16,7 +16,6 @@
 #include "pg/type/extensions.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/row/query.hpp"
-#include "sql/schema_text/firing_triggers.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/row_security.hpp"
 
@@ -34,7 +33,7 @@ void pg_tables(Rows& out, const Schema& schema) {
   for (const auto& [id, table] : schema.tables)
     if (!sql::Sequence::of(table) && find_query(schema, table.name) == nullptr)
       out.add({table.identity.place(), owner_of(out.environment, schema, id), null, !indexes_of(table).empty(), false,
-               sql::has_firing_triggers(schema, table.name), sql::RowSecurity::of(schema, table.name).enabled});
+               schema.has_triggers(table.name), sql::RowSecurity::of(schema, table.name).enabled});
 }
 
 void pg_views(Rows& out, const Schema& schema) {
@@ -142,7 +141,7 @@ void add_damaged(Rows& out, const Schema& schema) {
       }
     }
   };
-  add(schema.tables), add(schema.objects()), add(schema.triggers);
+  add(schema.tables), add(schema.objects()), add(schema.triggers), add(schema.policies);
 }
 
 /// What upkeep has left unbound, because only the owner can tell what it should mean.

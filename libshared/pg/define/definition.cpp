@@ -59,7 +59,7 @@ Definition dropped_policy(const Node& drop, const DefinitionSource& source) {
   const bool if_exists = static_cast<bool>(drop["missing_ok"]);
   return {"DROP POLICY",
           source.existing(names.at(names.size() - 3).text(), names.at(names.size() - 2).text()),
-          {ChangePolicy{ChangePolicy::Kind::drop, {std::string{names.back().text()}}, {}, if_exists}},
+          {ChangePolicy{ChangePolicy::Kind::drop, {.name = std::string{names.back().text()}}, {}, if_exists}},
           if_exists};
 }
 
@@ -96,7 +96,8 @@ Definition policy_definition(const Text& text, const Node& root) {
   if (!root.is("RenameStmt")) return written_policy(root, text);
   return {"ALTER POLICY",
           text.existing(root["relation"]),
-          {ChangePolicy{ChangePolicy::Kind::rename, {std::string{root["subname"].text()}}, std::string{root["newname"].text()}}}};
+          {ChangePolicy{
+              ChangePolicy::Kind::rename, {.name = std::string{root["subname"].text()}}, std::string{root["newname"].text()}}}};
 }
 
 }  // namespace ddb::pg::define

@@ -52,6 +52,7 @@ class LongNames {
     }
     for (const auto& [id, view] : schema.objects()) add(view.name);
     for (const auto& [id, trigger] : schema.triggers) add(trigger.identity.name);
+    for (const auto& [id, policy] : schema.policies) add(policy.name);
   }
 
   std::string_view meant_by(const std::string& name, bool cuts) const {

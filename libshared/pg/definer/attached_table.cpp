@@ -13,7 +13,6 @@
 #include "pg/definer/definer.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/row/sqlite_values.hpp"
-#include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/stored_names.hpp"
 
 namespace ddb::pg {
@@ -60,7 +59,6 @@ void AttachedTable::check_dependents() const {
       stop("0A000", fmt::format(R"(trigger or rule "{}" changes table "{}", and prevents it from becoming a partition)",
                                 trigger.identity.name, table_->name));
   for (const sql::Trigger* const trigger : schema_.triggers_of(table_->name)) {
-    if (sql::SecurityNote::of(*trigger)) continue;
     const auto own = trigger_command(*trigger);
     if (!own || table_->id >= sql::temporary_ids || (own->each_row && own->has_transitions()))
       stop("0A000", fmt::format(R"(trigger or rule "{}" prevents table "{}" from becoming a partition)", trigger->identity.name,

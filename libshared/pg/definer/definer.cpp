@@ -10,8 +10,8 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/access/rights.hpp"
 #include "sql/schema/foreign_key.hpp"
-#include "sql/schema_text/firing_triggers.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {
@@ -61,7 +61,7 @@ void Definer::replace(const sql::SchemaObject& former, const sql::Schema& before
   const std::vector<std::string> were = sql::query_of(former).column_names(), are = sql::query_of(*made).column_names();
   const auto same = std::ranges::mismatch(were, are).in1 - were.begin();
   must(connection_->inherit_rights(former.id, made->id, static_cast<size_t>(same)));
-  for (const sql::Trigger* const trigger : before.triggers_of(former.name)) execute_own(trigger->sql);
+  for (const sql::Trigger& trigger : sql::stored_triggers_on(before, former.name)) execute_own(trigger.sql);
 }
 
 std::vector<codec::Value> Definer::first_row(const std::string& query) {
@@ -110,7 +110,7 @@ void Definer::move_rows(const std::string& sql, bool checks_keys) {
   connection_->note_effect();
   const std::string changed = sql::parse_statement(sql).head.dml.table;
   const DisableTriggers before = switches_.told();
-  const bool has_triggers = sql::has_firing_triggers(*schemas_.without_partition_tables(), changed);
+  const bool has_triggers = schemas_.without_partition_tables()->has_triggers(changed);
   must(switches_.tell_session({.of_keys = !checks_keys, .of_triggers = has_triggers || before.of_triggers}));
   const auto stored = schema();
   const sql::Table* const table = stored->find_table(sql::parse_statement(sql).head.dml.table);

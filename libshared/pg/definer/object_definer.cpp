@@ -104,7 +104,6 @@ void ObjectDefiner::step(const std::string& table, const RenameTrigger& change) 
   depend::Dependencies dependencies{*schema, {.text = "", .schema = *seen}};
   std::vector<sql::Restatement> texts;
   for (const sql::Trigger* const trigger : triggers_on(*schema, table)) {
-    if (trigger->identity.kind == sql::ObjectKind::policy) continue;
     const auto command = trigger_command(*trigger);
     const std::string name = command ? command->name : trigger->name;
     if (name == stored(change.new_name)) stop("42710", exists_already(noun + " \"" + change.new_name + "\" for relation", table));

@@ -146,7 +146,7 @@ void PartitionDefiner::attach(const sql::Schema& before, const AttachedTable& at
   take_columns(partition, table, before);
   check_default_actions(partition, attached.constraints(partition.condition));
   copy_rows(root.name, " FROM " + name, true);
-  const std::vector<sql::Trigger> triggers = store_.take_triggers(table.name);
+  const PartitionStore::Attached triggers = store_.take_triggers(table.name);
   std::vector<std::string> indexes = move_below(before, as_root(table.name), partition);
   for (const std::string& create : attached.indexes()) indexes.push_back(index_on_root(create, partition));
   for (const sql::Column& column : table.columns)  // else DROP TABLE would take the sequence with it
@@ -201,7 +201,7 @@ void PartitionDefiner::step(const std::string& parent, const DetachPartition& de
     return one.condition == partition->condition ? !one.is_partition_key() : !sql::is_within(one.condition, partition->condition);
   });
   taken.rebase(partition->condition, "");
-  const std::vector<sql::Trigger> triggers = store_.take_triggers(name);
+  const PartitionStore::Attached triggers = store_.take_triggers(name);
   for (const sql::Index& index : own_indexes(*stored->find_table(partition->root), *partition))
     execute({"DROP INDEX " + sql::quote_name(index.name)});
   execute({"DROP VIEW " + sql::quote_name(name)});

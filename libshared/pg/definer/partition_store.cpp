@@ -5,7 +5,7 @@
 #include "base/rule.hpp"
 #include "pg/define/names.hpp"
 #include "sql/numbering/sequence.hpp"
-#include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg {
@@ -83,27 +83,30 @@ void PartitionStore::drop_unused(const std::vector<std::string>& sequences) {
   }
 }
 
-std::vector<sql::Trigger> PartitionStore::take_triggers(const std::string& relation) {
+PartitionStore::Attached PartitionStore::take_triggers(const std::string& relation) {
   const auto schema = stored();
-  std::vector<const sql::Trigger*> all = triggers_on(*schema, relation);
-  for (const Partition& below : partitions_of(*schema, relation))
-    std::ranges::copy(triggers_on(*schema, below.name), std::back_inserter(all));
-  std::vector<sql::Trigger> out;
-  for (const sql::Trigger* const trigger : all) execute({"DROP TRIGGER " + sql::quote_name(out.emplace_back(*trigger).name)});
+  Attached out;
+  const auto add = [&](const std::string& name) {
+    for (const sql::Trigger* const trigger : triggers_on(*schema, name)) out.triggers.push_back(*trigger);
+    for (const sql::Policy* const policy : schema->policies_on(name)) out.policies.emplace_back(name, *policy);
+  };
+  add(relation);
+  for (const Partition& below : partitions_of(*schema, relation)) add(below.name);
+  for (const sql::Trigger& trigger : out.triggers) execute({"DROP TRIGGER " + sql::quote_name(trigger.name)});
+  for (const auto& [name, policy] : out.policies) execute({"DROP TRIGGER " + sql::quote_name(policy.trigger)});
   return out;
 }
 
-void PartitionStore::give_triggers(const std::vector<sql::Trigger>& triggers) {
-  for (const sql::Trigger& trigger : triggers) {
+void PartitionStore::give_triggers(const Attached& taken) {
+  for (const auto& [relation, policy] : taken.policies)
+    if (DDB_KEEPS("SE13.attach")) execute({sql::new_policy_text(policy, *stored(), relation)});
+  for (const sql::Trigger& trigger : taken.triggers) {
     const auto schema = stored();
     const std::string& relation = descriptor_of(trigger).relation;
     const std::string root = root_of(*schema, relation);
     sql::TriggerMarks marks = descriptor_of(trigger).marks;
     marks.partition = root == relation ? "" : relation;
-    const auto note = sql::SecurityNote::of(trigger);
-    if (note && !DDB_KEEPS("SE13.attach")) continue;
-    execute({note ? note->create_text(*schema, relation)
-                  : stating(sql::placed_trigger(trigger.sql, root, marks), {trigger.identity.kind, "", trigger.identity.name})});
+    execute({stating(sql::placed_trigger(trigger.sql, root, marks), {trigger.identity.kind, "", trigger.identity.name})});
   }
 }
 

@@ -4,6 +4,7 @@
 
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "pg/define/partition_parts.hpp"
@@ -29,10 +30,14 @@ class PartitionStore : public Definer {
   std::vector<std::string> move(const Partition& from, const Partition& to);
   /// Drops those of the sequences that the role owns, and that no DEFAULT draws from any more.
   void drop_unused(const std::vector<std::string>& sequences);
+  struct Attached {
+    std::vector<sql::Trigger> triggers;
+    std::vector<std::pair<std::string, sql::Policy>> policies;  // each with the stored name of its relation
+  };
   /// Drops the triggers and policies of a relation and of its partitions, and returns them.
-  std::vector<sql::Trigger> take_triggers(const std::string& relation);
+  Attached take_triggers(const std::string& relation);
   /// Creates them again, wherever their relations are stored now.
-  void give_triggers(const std::vector<sql::Trigger>& triggers);
+  void give_triggers(const Attached& taken);
   /// Gives new partitions the states that their parent's triggers have, and forgets those of former ones.
   void pass_trigger_states(const std::string& parent, const std::vector<std::string>& added);
 };

@@ -15,6 +15,7 @@
 #include "pg/translate/view_source.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/row_security.hpp"
 
 namespace ddb::pg {
@@ -61,11 +62,11 @@ void PolicyDefiner::may_secure(const std::string& table) {
 void PolicyDefiner::step(const std::string& table, const SwitchRowSecurity& change) {
   may_secure(table);
   const auto schema = this->schema();
-  const sql::SecurityNote wanted{change.of_force ? sql::SecurityNote::Kind::forced : sql::SecurityNote::Kind::enabled};
+  const sql::Policy wanted{.kind = change.of_force ? sql::Policy::Kind::forced : sql::Policy::Kind::enabled};
   std::vector<std::string> statements;
-  for (const sql::SecurityNote& one : sql::security_notes(*schema, table, wanted.kind))
-    statements.push_back("DROP TRIGGER " + sql::quote_name(one.trigger));
-  if (change.on) statements.push_back(wanted.create_text(*schema, table));
+  for (const sql::Policy* const one : schema->policies_on(table))
+    if (one->kind == wanted.kind) statements.push_back("DROP TRIGGER " + sql::quote_name(one->trigger));
+  if (change.on) statements.push_back(sql::new_policy_text(wanted, *schema, table));
   execute(statements);
 }
 
@@ -116,7 +117,7 @@ void PolicyDefiner::step(const std::string& table, const ChangePolicy& change) {
   if (!said.roles.empty()) next.roles = said.roles;
   if (!said.visible.empty()) next.visible = said.visible;
   if (!said.check.empty()) next.check = said.check;
-  statements.push_back(checked(table, std::move(next)).create_text(*schema, table));
+  statements.push_back(sql::new_policy_text(checked(table, std::move(next)), *schema, table));
   execute(statements);
 }
 

@@ -20,7 +20,6 @@
 #include "sql/access/scopes.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/sources.hpp"
-#include "sql/schema_text/firing_triggers.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/old_definitions.hpp"
@@ -275,7 +274,7 @@ std::string RelationDefiner::truncate(const TruncateCommand& command) {
     for (const std::string& table : order) {
       const auto partition = Partition::find(*with_temporaries(), table);
       const std::string& root = partition ? partition->root : table;
-      const bool has_triggers = sql::has_firing_triggers(*seen, root) || sql::has_firing_triggers(*this->schema(), root);
+      const bool has_triggers = seen->has_triggers(root) || this->schema()->has_triggers(root);
       if (phase != sql::TruncatePhase::rows && !has_triggers) continue;
       begin();
       if (!partition || phase != sql::TruncatePhase::rows) {

@@ -28,7 +28,7 @@ namespace ddb::pg {
 namespace {
 
 bool is_called(const sql::Trigger& trigger, std::string_view name, std::string_view table) {
-  if (!sql::same_name(trigger.table, table) || trigger.identity.kind == sql::ObjectKind::policy) return false;
+  if (!sql::same_name(trigger.table, table)) return false;
   if (trigger.identity.kind == sql::ObjectKind::rule) return false;
   if (const auto command = trigger_command(trigger)) return command->name == name || trigger.name == name;
   // One of SQLite's clients, or one whose definition a release has stored with an open comment.

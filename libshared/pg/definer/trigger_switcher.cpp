@@ -6,7 +6,6 @@
 
 #include "pg/define/names.hpp"
 #include "pg/definer/partition_store.hpp"
-#include "sql/schema_text/row_security.hpp"
 
 namespace ddb::pg {
 
@@ -39,8 +38,7 @@ void TriggerSwitcher::step(const std::string& name, const SwitchTrigger& change)
   bool is_found = change.name.empty();
   for (const sql::Trigger* const trigger : seen->triggers_of(name)) {
     const auto original = std::ranges::find(originals, trigger->name, &sql::Trigger::name);
-    if (original == originals.end() || trigger->identity.kind == sql::ObjectKind::rule || sql::SecurityNote::of(*trigger))
-      continue;
+    if (original == originals.end() || trigger->identity.kind == sql::ObjectKind::rule) continue;
     const auto command = trigger_command(*trigger);
     if (!change.name.empty() && (command ? command->name : trigger->name) != change.name) continue;
     if (!command && fires_in(change.state, true))

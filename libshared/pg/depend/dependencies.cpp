@@ -26,7 +26,6 @@
 #include "pg/type/identifier.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
-#include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
@@ -199,6 +198,7 @@ const std::vector<Dependent>& Dependencies::parts_of(uint64_t id) {
   if (const auto known = parts_.find(id); known != parts_.end()) return known->second;
   if (stored_.objects().contains(id)) return parts_[id] = read(stored_.objects().at(id));
   if (stored_.triggers.contains(id)) return parts_[id] = read(stored_.triggers.at(id));
+  if (stored_.policies.contains(id)) return parts_[id] = read(stored_.policies.at(id));
   return parts_[id] = read((id < temporary_ids ? stored_ : schema()).tables.at(id));
 }
 
@@ -221,9 +221,12 @@ std::vector<const Dependent*> Dependencies::dependents(const std::string& object
     if (is_type || candidates.include(view)) look_at(id);
   const bool has_unnamed_rows =
       !is_type && stored_.find_routine(object) == nullptr && is_row_type_in_use(stored_, object, candidates);
+  std::set<uint64_t> attached;  // messages list triggers and policies in order of creation
   for (const auto& [id, trigger] : stored_.triggers)
-    if (is_type || candidates.include(trigger) || (has_unnamed_rows && trigger.identity.kind == sql::ObjectKind::policy))
-      look_at(id);
+    if (is_type || candidates.include(trigger)) attached.insert(id);
+  for (const auto& [id, policy] : stored_.policies)
+    if (is_type || has_unnamed_rows || candidates.include(policy, stored_.relation_name(policy.table))) attached.insert(id);
+  for (const uint64_t id : attached) look_at(id);
   return out;
 }
 
@@ -338,16 +341,17 @@ Dependent Dependencies::read_routine(const sql::SchemaObject& view) const {
 
 std::vector<Dependent> Dependencies::read(const sql::Trigger& trigger) const {
   if (trigger_command(trigger)) return {read_trigger(trigger)};
-  if (!sql::SecurityNote::of(trigger)) return read_rule(trigger, reading_);
+  return read_rule(trigger, reading_);
+}
+
+std::vector<Dependent> Dependencies::read(const sql::Policy& policy) const {
   std::vector<Dependent> out;
-  const sql::Table* const table = schema().find_table(trigger.table);
-  for (const sql::Policy& policy : sql::policies_of(stored_, trigger.table)) {
-    for (size_t number = 0; number < 2 && policy.id == trigger.id && table != nullptr; ++number) {
-      const std::string& expression = number == 0 ? policy.visible : policy.check;
-      if (expression.empty()) continue;
-      out.push_back(bound({Part::policy, trigger.name, table->name, policy.name, number},
-                          fmt::format("{}{}", expression_head, expression), over_row(*table, nullptr)));
-    }
+  const sql::Table* const table = schema().find_table(stored_.relation_name(policy.table));
+  for (size_t number = 0; number < 2 && table != nullptr; ++number) {
+    const std::string& expression = number == 0 ? policy.visible : policy.check;
+    if (expression.empty()) continue;
+    out.push_back(bound({Part::policy, policy.trigger, table->name, policy.name, number},
+                        fmt::format("{}{}", expression_head, expression), over_row(*table, nullptr)));
   }
   return out;
 }

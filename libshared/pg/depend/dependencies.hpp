@@ -33,6 +33,7 @@ class Dependencies {
   std::vector<Dependent> read(const sql::Table& table) const;
   std::vector<Dependent> read(const sql::SchemaObject& view) const;
   std::vector<Dependent> read(const sql::Trigger& trigger) const;
+  std::vector<Dependent> read(const sql::Policy& policy) const;
   Dependent read(const TableExpression& expression, const sql::Table& table) const;
   Dependent read_query(const sql::View& view) const;
   Dependent read_routine(const sql::SchemaObject& view) const;

@@ -13,7 +13,6 @@
 #include "sql/parse/written_names.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
-#include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
@@ -103,8 +102,11 @@ class MentionKeys {
       add_source(expression_head, rule->condition);
       for (const std::string& action : rule->actions) add_source("", action);
     }
-    if (const auto policy = sql::Policy::of(trigger))
-      add_source(expression_head, policy->visible), add_source(expression_head, policy->check);
+  }
+
+  explicit MentionKeys(const sql::Policy& policy) {
+    add_source(expression_head, policy.visible);
+    add_source(expression_head, policy.check);
   }
 
   /// nullopt: a part has no tree.
@@ -170,7 +172,10 @@ Candidates::Candidates(const sql::Schema& schema, std::string_view object)
 
 template <class Definition>
 bool Candidates::is_mentioned_by(const Definition& definition) const {
-  const auto& keys = descriptor_of(definition).uses.mentions.of({}, [&] { return MentionKeys{definition}.take(); });
+  return is_among(descriptor_of(definition).uses.mentions.of({}, [&] { return MentionKeys{definition}.take(); }));
+}
+
+bool Candidates::is_among(const std::optional<std::set<std::string>>& keys) const {
   // Columns and keys name a collation only by its order, so any definition may use one.
   return !keys || own_key_.ends_with(sql::collation_suffix) || keys->contains(stored_key_) || keys->contains(own_key_);
 }
@@ -183,5 +188,12 @@ bool Candidates::include(const sql::Table& table) const {
 
 bool Candidates::include(const sql::SchemaObject& object) const { return is_mentioned_by(object); }
 bool Candidates::include(const sql::Trigger& trigger) const { return is_mentioned_by(trigger); }
+
+bool Candidates::include(const sql::Policy& policy, std::string_view table) const {
+  if (policy.is_switch()) return false;
+  const std::string key = mention_key(table);
+  return key == stored_key_ || key == own_key_ ||
+         is_among(policy.mentions.of(policy.visible + '\0' + policy.check, [&] { return MentionKeys{policy}.take(); }));
+}
 
 }  // namespace ddb::pg::depend

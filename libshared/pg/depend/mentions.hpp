@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -42,10 +43,13 @@ class Candidates {
   bool include(const sql::Table& table) const;
   bool include(const sql::SchemaObject& object) const;
   bool include(const sql::Trigger& trigger) const;
+  /// `table`: the stored name of its table.
+  bool include(const sql::Policy& policy, std::string_view table) const;
 
  private:
   template <class Definition>
   bool is_mentioned_by(const Definition& definition) const;
+  bool is_among(const std::optional<std::set<std::string>>& keys) const;
 
   std::string stored_key_;
   std::string own_key_;

@@ -47,9 +47,7 @@ Result<sql::Policy> renamed_policy(const sql::Schema& stored, sql::Policy policy
   }
 
   // A subquery that is called as the copy would take the names that meant the policy's row.
-  after.triggers.clear();
-  const std::string text = policy.create_text(after, renamed.name);
-  after.triggers.emplace(policy.id, sql::Trigger{policy.id, sql::parse_statement(text).head.object.back(), renamed.name, text});
+  after.policies.insert_or_assign(policy.id, policy);
   const auto means_the_same = [](const Dependent& before, const Dependent& now) {
     return before.form == Dependent::Form::unbound ||
            (now.form == before.form && columns_read_by(now) == columns_read_by(before));

@@ -21,7 +21,7 @@
 #include "pg/type/identifier.hpp"
 #include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/identities.hpp"
-#include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
@@ -72,6 +72,8 @@ class Reprinter {
     collect(before_.objects(), after_.objects());
     collect(before_.tables, after_.tables);
     collect(before_.triggers, after_.triggers);
+    for (const auto& [id, policy] : after_.policies)
+      if (policy != before_.policies.at(id)) out_.restatements.push_back({id, sql::as_trigger(policy, after_).sql});
     for (const auto& [id, checks] : relaxed_) relax(after_.tables.at(id), checks);
     return std::move(out_);
   }
@@ -293,12 +295,9 @@ class Reprinter {
   }
 
   void print_policy(const Dependent& one) {
-    sql::Trigger& trigger = trigger_of(one);
-    for (sql::Policy& policy : sql::policies_of(after_, trigger.table)) {
-      if (policy.id != trigger.id) continue;
-      (one.number == 0 ? policy.visible : policy.check) = printed(one, Spelling::qualified, expression_head);
-      trigger.sql = policy.text_in_place_of(trigger);
-    }
+    const auto found = after_.policies.find(before_.trigger_id(one.holder));
+    sql::Policy& policy = after_.policies.at(id_of(found == after_.policies.end() ? nullptr : &found->second));
+    (one.number == 0 ? policy.visible : policy.check) = printed(one, Spelling::qualified, expression_head);
   }
 
   void print_column(const Dependent& one) {

@@ -8,6 +8,7 @@
 #include "pg/define/partition_parts.hpp"
 #include "pg/define/partition_table.hpp"
 #include "pg/define/refusals.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg::depend {
@@ -80,9 +81,9 @@ class PartitionReturn {
     }
   }
 
-  /// Its own ones, and the states that it had of inherited ones.
+  /// Its own ones with its policies, and the states that it had of inherited ones.
   void add_triggers() {
-    for (const sql::Trigger* const trigger : triggers_on(saved_, was_.name)) plan_.creates.push_back(trigger->sql);
+    for (const sql::Trigger& trigger : sql::stored_triggers_on(saved_, was_.name)) plan_.creates.push_back(trigger.sql);
     const std::vector<const sql::Trigger*> now = present_.triggers_of(root_.name);
     for (const sql::Trigger* const trigger : saved_.triggers_of(was_.root)) {
       const auto& states = descriptor_of(*trigger).marks.states;

@@ -50,6 +50,7 @@ std::shared_ptr<const sql::Schema> without_hidden(sql::Schema seen, const std::s
   seen.tables.erase_if([&](const auto& entry) { return entry.first < temporary_ids && hides(entry.second.name); });
   std::erase_if(seen.views, [&](const auto& entry) { return is_relation(entry.second) && hides(entry.second.name); });
   std::erase_if(seen.triggers, [&](const auto& entry) { return hides(entry.second.table); });
+  std::erase_if(seen.policies, [&](const auto& entry) { return !seen.has_relation(entry.second.table); });
   return sql::sealed(std::move(seen));
 }
 

@@ -4,7 +4,7 @@
 //   schema/version           SchemaHead: version, next object id            compare-and-set on it orders all DDL
 //   schema/table/<id>        Table, indexes included
 //   schema/view/<id>         SchemaObject
-//   schema/trigger/<id>      Trigger
+//   schema/trigger/<id>      Trigger, or a Policy behind the Trigger that it is printed as
 //   schema/migration/<name>  OpenMigration
 //   clients/<gateway>        the migrations that its clients have named, under its lease
 //   gateway/<name>           the oldest schema version in use there         under the gateway's lease

@@ -5,6 +5,8 @@
 
 #include "codec/key.hpp"
 #include "sql/change/add_primary_key.hpp"
+#include "sql/schema_text/policy_text.hpp"
+#include "sql/schema_text/row_security.hpp"
 
 namespace ddb::sql {
 
@@ -17,12 +19,6 @@ std::string name_at(const ParsedStatement& s, size_t token) {
   if (s.is(token, "IF") && s.is(token + 1, "EXISTS")) token += 2;
   if (s.symbol(token + 1, ".")) token += 2;
   return token < s.tokens.size() ? s.name(token) : std::string{};
-}
-
-uint64_t id_of_relation(const Schema& schema, const std::string& name) {
-  if (const Table* const table = schema.find_table(name)) return table->id;
-  const SchemaObject* const view = schema.find_object(name);
-  return view == nullptr ? 0 : view->id;
 }
 
 }  // namespace
@@ -44,16 +40,15 @@ env::LockMode mode_outside_transaction(const ParsedStatement& s) {
 }
 
 uint64_t object_changed_by(const ParsedStatement& s, const Schema& schema) {
-  if (s.head.kind == StatementKind::create)
-    return s.head.on_table.empty() ? 0 : id_of_relation(schema, s.own_name(s.head.on_table));
+  if (s.head.kind == StatementKind::create) return s.head.on_table.empty() ? 0 : schema.relation_id(s.own_name(s.head.on_table));
   const std::string name = name_at(s, s.is(0, "REINDEX") ? 1 : 2);
   if (name.empty()) return 0;
   if (!s.is(1, "TRIGGER")) {  // only triggers have names of their own
     const Table* const table = schema.find_table_of_index(name);
-    return table == nullptr ? id_of_relation(schema, name) : table->id;
+    return table == nullptr ? schema.relation_id(name) : table->id;
   }
-  const auto trigger = std::ranges::find_if(schema.triggers, [&](const auto& one) { return same_name(one.second.name, name); });
-  return trigger == schema.triggers.end() ? 0 : id_of_relation(schema, trigger->second.table);
+  const auto trigger = stored_trigger(schema, schema.trigger_id(name));
+  return trigger ? schema.relation_id(trigger->table) : 0;
 }
 
 bool is_redefined(uint64_t object, const Schema& before, const Schema& now) {
@@ -62,9 +57,8 @@ bool is_redefined(uint64_t object, const Schema& before, const Schema& now) {
     return before.objects().contains(object) &&
            (!now.objects().contains(object) || now.objects().at(object) != before.objects().at(object));
   const auto is = now.tables.find(object);
-  const auto same = [](const Trigger* a, const Trigger* b) { return *a == *b; };
   return is == now.tables.end() || is->second.version != was->second.version ||
-         !std::ranges::equal(before.triggers_of(was->second.name), now.triggers_of(is->second.name), same);
+         !has_same_triggers_and_policies(before, now, was->second.name);
 }
 
 std::unique_ptr<env::KvTxn> queue_for_schema(env::Kv& kv) {

@@ -8,6 +8,7 @@
 #include "proto/held_ids.hpp"
 #include "proto/meta_list.hpp"
 #include "sql/catalog/journal.hpp"
+#include "sql/schema_text/policy_text.hpp"
 
 namespace ddb::sql {
 
@@ -63,10 +64,12 @@ Result<std::shared_ptr<const Schema>> DroppedTables::add_to(env::Meta& cluster, 
   if (base_ == present && added_ == ids) return made_;
   Schema schema = *present;
   for (const Dropped* one : chosen) {
+    const uint64_t namesake = schema.relation_id(one->table.name);
+    std::erase_if(schema.policies, [&](const auto& entry) { return entry.second.table == namesake; });
     schema.tables.erase_if([&](const auto& entry) { return same_name(entry.second.name, one->table.name); });
     std::erase_if(schema.triggers, [&](const auto& entry) { return same_name(entry.second.table, one->table.name); });
     schema.tables.emplace(one->table.id, one->table);
-    for (const Trigger& trigger : one->triggers) schema.triggers.emplace(trigger.id, trigger);
+    for (const Trigger& trigger : one->triggers) put_trigger(schema, trigger);
   }
   base_ = present;
   added_ = std::move(ids);

@@ -14,8 +14,8 @@ namespace ddb::sql {
 /// Of one database. Reads the journal once for each version of the schema, and again only for an earlier time. Not thread-safe.
 class DroppedTables {
  public:
-  /// `present`, or a copy of it with the tables that could be read at `at` and were dropped later, with their triggers. Such a table takes
-  /// the place of a later one of its name. `may_read` chooses among them, by id.
+  /// `present`, or a copy of it with the tables that could be read at `at` and were dropped later, with their triggers and policies. Such
+  /// a table takes the place of a later one of its name. `may_read` chooses among them, by id.
   /// `cluster`: the metadata that has the journal. Errors: of env::Meta.
   Result<std::shared_ptr<const Schema>> add_to(env::Meta& cluster, const std::shared_ptr<const Schema>& present, Timestamp at,
                                                const std::function<bool(uint64_t table)>& may_read);
@@ -24,7 +24,7 @@ class DroppedTables {
   struct Dropped {
     Timestamp at;
     Table table;
-    std::vector<Trigger> triggers;  // some hold its policies
+    std::vector<Trigger> triggers;  // with its printed policies
   };
 
   Result<void> load(env::Meta& cluster, const Schema& present, Timestamp from);

@@ -8,6 +8,7 @@
 #include "sql/row/index_entries.hpp"
 #include "sql/row/spans.hpp"
 #include "sql/schema/changed_types.hpp"
+#include "sql/schema_text/row_security.hpp"
 
 namespace ddb::sql {
 
@@ -21,9 +22,7 @@ bool outlasts(const Table& was, const Schema& before, const Schema& after) {
     const Column* const now = is->second.column(column.id);
     return now != nullptr && now->name == column.name;
   };
-  const auto same = [](const Trigger* a, const Trigger* b) { return *a == *b; };
-  return std::ranges::all_of(was.columns, stays) &&
-         std::ranges::equal(before.triggers_of(was.name), after.triggers_of(was.name), same);
+  return std::ranges::all_of(was.columns, stays) && has_same_triggers_and_policies(before, after, was.name);
 }
 
 }  // namespace

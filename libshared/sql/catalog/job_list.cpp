@@ -194,8 +194,10 @@ Result<JobList> list_jobs(env::Meta& meta, JobSearch search, uint64_t unix_milli
 
 Result<StoredSchema> JobLister::load(uint64_t database) {
   auto stored = large_.try_emplace(database, meta_, database).first->second.store.load();
-  const size_t objects =
-      stored ? stored->schema.tables.size() + stored->schema.objects().size() + stored->schema.triggers.size() : 0;
+  const auto count = [](const Schema& schema) {
+    return schema.tables.size() + schema.objects().size() + schema.triggers.size() + schema.policies.size();
+  };
+  const size_t objects = stored ? count(stored->schema) : 0;
   if (database != 0 && objects < kept_schema_objects_min) large_.erase(database);
   return stored;
 }

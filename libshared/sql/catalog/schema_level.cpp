@@ -10,7 +10,7 @@
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/old_definitions.hpp"
-#include "sql/schema_text/row_security.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
@@ -53,7 +53,7 @@ bool stores_hash(const Table& table) {
 }
 
 bool opens_level_7(const OpenMigration& open) {
-  const auto secures = [](const Trigger& trigger) { return SecurityNote::of(trigger).has_value(); };
+  const auto secures = [](const Trigger& trigger) { return policy_in(trigger).has_value(); };
   return std::ranges::any_of(open.next.tables, stores_hash) || std::ranges::any_of(open.next.triggers, secures);
 }
 
@@ -142,10 +142,7 @@ bool is_partition_of_level_14(const View& view) {
          });
 }
 
-bool is_trigger_of_level_14(const Trigger& trigger, const Schema& schema) {
-  const TriggerDescriptor& declared = descriptor_of(trigger);
-  return declared.marks != TriggerMarks{} || (!declared.note.empty() && schema.find_view(trigger.table) != nullptr);
-}
+bool is_trigger_of_level_14(const Trigger& trigger) { return descriptor_of(trigger).marks != TriggerMarks{}; }
 
 /// The functions that release 0.4.0 lacks, each from this number of arguments on. scripts/check-upgrade compares the two programs.
 constexpr std::pair<const char*, size_t> functions_of_level_14[]{{"pg_word_similarity", 0},
@@ -339,7 +336,8 @@ SchemaLevel level_of(const Schema& schema) {
   if (has_twin_of_other_schema(schema.tables) || has_twin_of_other_schema(schema.objects())) return {14, "0.5.0"};
   if (std::ranges::any_of(values(schema.tables), has_keys_of_level_14) ||
       std::ranges::any_of(values(schema.views), is_partition_of_level_14) ||
-      std::ranges::any_of(values(schema.triggers), [&](const Trigger& one) { return is_trigger_of_level_14(one, schema); }))
+      std::ranges::any_of(values(schema.triggers), is_trigger_of_level_14) ||
+      std::ranges::any_of(values(schema.policies), [&](const Policy& one) { return schema.views.contains(one.table); }))
     return {14, "0.5.0"};
   if (std::ranges::any_of(schema.objects(), [](const auto& entry) { return misleads_earlier_releases(entry.second); }))
     return {14, "0.5.0"};
@@ -364,7 +362,7 @@ SchemaLevel level_of(const Schema& schema) {
   if (any(takes_level_8) || std::ranges::any_of(schema.open, opens_level_8) ||
       std::ranges::any_of(schema.objects(), [](const auto& entry) { return is_twin(entry.second.name); }))
     return {8, "0.2.0"};
-  if (has_security_notes(schema) || any(stores_hash) || std::ranges::any_of(schema.open, opens_level_7)) return {7, "0.2.0"};
+  if (!schema.policies.empty() || any(stores_hash) || std::ranges::any_of(schema.open, opens_level_7)) return {7, "0.2.0"};
   const bool opens_tokens = std::ranges::any_of(
       schema.open, [](const OpenMigration& open) { return std::ranges::any_of(open.next.tables, has_tokens); });
   if (opens_tokens || any(has_tokens)) return {6, "0.2.0"};

@@ -17,6 +17,7 @@
 #include "sql/catalog/stored_access.hpp"
 #include "sql/schema_text/identities.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 #include "sql/statistics/stored_statistics.hpp"
@@ -43,13 +44,35 @@ std::unexpected<Error> damaged(const Bytes& key) {
   return fail(Code::bad_data, "metadata key " + key + " does not hold what it should");
 }
 
+/// What is stored under trigger_prefix. Release 0.5.0 skips the policy's fields, and leaves them out if it writes the record again, so they
+/// cannot outlast the text that was printed from them.
+struct TriggerRecord : Trigger {
+  std::optional<Policy> policy{};
+
+  static constexpr auto fields() {
+    return FieldList<&Trigger::id, &Trigger::name, &Trigger::table, &Trigger::sql, &Trigger::oldest_sqlite, &Trigger::identity,
+                     &TriggerRecord::policy>{};
+  }
+};
+static_assert(decltype(TriggerRecord::fields())::size == decltype(Trigger::fields())::size + 1,
+              "a new field of Trigger has to follow the policy");
+
+Result<void> read_trigger(const env::MetaEntry& entry, Schema& schema) {
+  const auto record = codec::decode<TriggerRecord>(entry.value);
+  if (!record) return damaged(entry.key);
+  const std::optional<Policy>& policy = record->policy;
+  if (policy && (policy->kind > Policy::Kind::forced || (!policy->is_switch() && policy->roles.empty()))) return damaged(entry.key);
+  put_trigger(schema, static_cast<const Trigger&>(*record), policy ? &*policy : nullptr);
+  if (schema.triggers.contains(record->id)) descriptor_of(schema.triggers.at(record->id));  // as in read_object()
+  return {};
+}
+
 template <class Object>
 Result<void> read_object(const env::MetaEntry& entry, Schema& schema) {
   auto object = codec::decode<Object>(entry.value);
   if (!object) return damaged(entry.key);
   descriptor_of(*object);  // now, so that all copies of the schema share it
   if constexpr (std::is_same_v<Object, Table>) schema.tables.insert_or_assign(object->id, std::move(*object));
-  else if constexpr (std::is_same_v<Object, Trigger>) schema.triggers.insert_or_assign(object->id, std::move(*object));
   else schema.put(std::move(*object));
   return {};
 }
@@ -77,7 +100,6 @@ Result<void> read_entry(const env::MetaEntry& entry, StoredSchema& stored) {
   }
   if (entry.key.starts_with(table_prefix)) return read_object<Table>(entry, stored.schema);
   if (entry.key.starts_with(view_prefix)) return read_object<SchemaObject>(entry, stored.schema);
-  if (entry.key.starts_with(trigger_prefix)) return read_object<Trigger>(entry, stored.schema);
   if (entry.key.starts_with(migration_prefix)) {
     auto open = codec::decode<OpenMigration>(entry.value);
     if (!open) return damaged(entry.key);
@@ -99,9 +121,20 @@ void write_difference(std::string_view prefix, const Map& before, const Map& aft
 
 Bytes migration_key(const OpenMigration& open) { return Bytes{migration_prefix} + open.name; }
 
-void drop_entry(const Bytes& key, StoredSchema& stored) {
+Result<void> write_policies(const Schema& before, const Schema& after, std::vector<env::MetaOp>& ops) {
+  for (const auto& [id, policy] : after.policies)
+    if (!after.has_relation(policy.table)) return fail(Code::internal, policy.trigger + " has lost its table");
+  for (const Policy* const policy : reprinted_policies(before, after))
+    ops.push_back(put(object_key(trigger_prefix, policy->id), codec::encode(TriggerRecord{as_trigger(*policy, after), *policy})));
+  for (const auto& [id, policy] : before.policies)
+    if (!after.policies.contains(id) && !after.triggers.contains(id)) ops.push_back(erase(object_key(trigger_prefix, id)));
+  return {};
+}
+
+/// `gone` gets the id, if the key is that of an object.
+void drop_entry(const Bytes& key, StoredSchema& stored, std::vector<uint64_t>& gone) {
   for (const std::string_view prefix : {table_prefix, view_prefix, trigger_prefix})
-    if (key.starts_with(prefix)) stored.schema.erase(std::strtoull(key.c_str() + prefix.size(), nullptr, 10));
+    if (key.starts_with(prefix)) gone.push_back(std::strtoull(key.c_str() + prefix.size(), nullptr, 10));
   std::erase_if(stored.schema.open, [&](const OpenMigration& open) { return migration_key(open) == key; });
   if (key == proto::schema_doubt_key) stored.doubted_since.reset();
 }
@@ -112,13 +145,21 @@ Result<StoredSchema> with_changes(StoredSchema stored, const std::vector<env::Me
     if (auto done = read_entry(*head, stored); !done) return std::unexpected(done.error());
   const ObjectMap namespaces_before = stored.schema.namespaces;
   std::vector<env::MetaOp> access_keys;
+  std::vector<uint64_t> gone;
   for (const Bytes& key : deleted) {
     if (is_access_key(key)) access_keys.push_back(erase(key));
-    else drop_entry(key, stored);
+    else drop_entry(key, stored, gone);
   }
+  const std::vector<Trigger> orphans = orphaned_policies(stored.schema, gone);
+  for (const uint64_t id : gone) stored.schema.erase(id);
   for (const auto& entry : written) {
     if (is_access_key(entry.key)) access_keys.push_back(put(entry.key, entry.value));
     else if (auto done = read_entry(entry, stored); !done) return std::unexpected(done.error());
+  }
+  for (const Trigger& orphan : orphans) put_trigger(stored.schema, orphan);
+  for (const auto& entry : written) {  // last, because a policy needs its table
+    if (!entry.key.starts_with(trigger_prefix)) continue;
+    if (auto done = read_trigger(entry, stored.schema); !done) return std::unexpected(done.error());
   }
   identify_objects(stored.schema, namespaces_before);
   const auto access = changed_access({stored.schema.access, stored.has_split_access}, access_keys);
@@ -146,7 +187,8 @@ SchemaLevel SchemaStore::level_of(const Schema& schema, bool has_split_access) {
 }
 
 bool same_objects(const Schema& a, const Schema& b) {
-  return a.tables == b.tables && a.objects() == b.objects() && a.triggers == b.triggers && a.open == b.open && same_access(a, b);
+  return a.tables == b.tables && a.objects() == b.objects() && a.triggers == b.triggers && a.policies == b.policies &&
+         a.open == b.open && same_access(a, b);
 }
 
 Result<StoredSchema> decode_schema(const std::vector<env::MetaEntry>& entries) { return with_changes({}, entries, {}); }
@@ -237,6 +279,7 @@ Result<Revision> SchemaStore::save(const StoredSchema& before, const Schema& aft
   write_difference(table_prefix, before.schema.tables, after.tables, ops);
   write_difference(view_prefix, before.schema.objects(), after.objects(), ops);
   write_difference(trigger_prefix, before.schema.triggers, after.triggers, ops);
+  if (auto done = write_policies(before.schema, after, ops); !done) return std::unexpected(done.error());
   write_open(before.schema, after, ops);
   std::ranges::move(access_changes({before.schema.access, before.has_split_access}, {after.access, splits}), std::back_inserter(ops));
   for (const auto& span : dropped) {

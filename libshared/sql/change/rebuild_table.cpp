@@ -18,6 +18,7 @@
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema/shadow_reader.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
@@ -49,7 +50,7 @@ Result<void> take_away_what_speaks_of(const Table& table, const Schema& schema, 
     if (auto can = can_declare(view); !can) return can;
     back.push_back(view.sql);
   }
-  for (const auto& [id, trigger] : schema.triggers) {
+  for (const auto& [id, trigger] : stored_triggers(schema)) {
     if (!speaks_of(trigger.sql, names)) continue;
     out.before.push_back("DROP TRIGGER main." + quote_name(trigger.name));
     if (auto can = can_declare(trigger); !can) return can;
@@ -304,6 +305,11 @@ std::vector<Successor> successors(const Schema& before, const Schema& after) {
     if (after.triggers.contains(id)) continue;
     for (const Trigger* const is : after.triggers_of(was.table))
       if (is->name == was.name) all.push_back({.of = id, .id = is->id});
+  }
+  for (const auto& [id, was] : before.policies) {
+    if (after.policies.contains(id)) continue;
+    for (const Policy* const is : after.policies_on(before.relation_name(was.table)))
+      if (is->trigger == was.trigger) all.push_back({.of = id, .id = is->id});
   }
   return all;
 }

@@ -11,6 +11,7 @@
 #include "sql/schema/shadow_reader.hpp"
 #include "sql/schema_text/identities.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/policy_text.hpp"
 
 namespace ddb::sql {
 
@@ -39,13 +40,11 @@ Result<void> put_restatement(const Restatement& one, Schema& schema, std::set<ui
                 name == was.name ? was.identity : ObjectIdentity{}});
     return {};
   }
-  if (const auto trigger = schema.triggers.find(one.id); trigger != schema.triggers.end()) {
-    const auto has_name = [&](const auto& other) { return other.first != one.id && same_name(other.second.name, name); };
-    if (std::ranges::any_of(schema.triggers, has_name))
+  if (const auto was = stored_trigger(schema, one.id)) {
+    if (const uint64_t namesake = schema.trigger_id(name); namesake != 0 && namesake != one.id)
       return fail(SqlState::duplicate_table, "trigger " + name + " already exists");
-    const ObjectIdentity was = trigger->second.identity;
-    trigger->second = {one.id, name, s.own_name(s.head.on_table), one.sql, oldest_sqlite_for(one.sql)};
-    if (was.kind != ObjectKind::policy) trigger->second.identity = {was.kind, "", was.name};  // a policy's text has its name
+    put_trigger(schema, {one.id, name, s.own_name(s.head.on_table), one.sql, oldest_sqlite_for(one.sql),
+                         ObjectIdentity{was->identity.kind, "", was->identity.name}});
     return {};
   }
   const auto has_it = [&](const auto& table) { return table.first == one.id || table.second.index(one.id) != nullptr; };

@@ -81,6 +81,7 @@ SchemaObject& Schema::edit_object(uint64_t id) { return (this->*map_for(objects(
 void Schema::erase(uint64_t id) {
   tables.erase(id);
   triggers.erase(id);
+  policies.erase(id);
   for (const auto map : object_maps) (this->*map).erase(id);
 }
 
@@ -259,22 +260,34 @@ std::vector<const Trigger*> Schema::triggers_of(std::string_view table) const {
   return found;
 }
 
-std::vector<SchemaRow> schema_rows(const Schema& schema) {
-  std::map<uint64_t, SchemaRow> rows;
-  for (const auto& [id, table] : schema.tables) {
-    rows[id] = {"table", table.name, table.name, table.text ? 0 : id, table.sql};
-    if (table.primary_key_index != 0)
-      rows[table.primary_key_index] = {"index", table.primary_key_index_name, table.name, table.primary_key_index, {}};
-    if (table.text) continue;
-    for (const auto& index : table.indexes)
-      if (index.origin != IndexOrigin::primary_key)
-        rows[index.id] = {"index", index.name, table.name, index.id, index.sql.empty() ? std::nullopt : std::optional{index.sql}};
-  }
-  for (const auto& [id, object] : schema.objects()) rows[id] = {"view", object.name, object.name, 0, object.sql};
-  for (const auto& [id, trigger] : schema.triggers) rows[id] = {"trigger", trigger.name, trigger.table, 0, trigger.sql};
-  std::vector<SchemaRow> ordered;
-  for (auto& [id, row] : rows) ordered.push_back(std::move(row));
-  return ordered;
+bool Schema::has_triggers(std::string_view table) const {
+  return std::ranges::any_of(triggers, [&](const auto& entry) { return same_name(entry.second.table, table); });
+}
+
+std::vector<const Policy*> Schema::policies_on(std::string_view table) const {
+  std::vector<const Policy*> found;
+  const uint64_t relation = policies.empty() ? 0 : relation_id(table);
+  for (const auto& [id, policy] : policies)
+    if (policy.table == relation) found.push_back(&policy);
+  return found;
+}
+
+uint64_t Schema::relation_id(std::string_view name) const {
+  if (const Table* const table = find_table(name)) return table->id;
+  const SchemaObject* const object = find_object(name);
+  return object == nullptr ? 0 : object->id;
+}
+
+std::string_view Schema::relation_name(uint64_t id) const {
+  if (const auto table = tables.find(id); table != tables.end()) return table->second.name;
+  const auto object = objects().find(id);
+  return object == objects().end() ? std::string_view{} : object->second.name;
+}
+
+uint64_t Schema::trigger_id(std::string_view name) const {
+  if (const Trigger* const trigger = find_named(triggers, name)) return trigger->id;
+  const auto policy = std::ranges::find_if(policies, [&](const auto& entry) { return same_name(entry.second.trigger, name); });
+  return policy == policies.end() ? 0 : policy->first;
 }
 
 }  // namespace ddb::sql

@@ -1,4 +1,4 @@
-// What a database consists of: descriptors of tables, indexes, views and triggers, one version of them all.
+// What a database consists of: descriptors of tables, indexes, views, triggers and policies, one version of them all.
 //
 // Objects take ids from one counter that never goes back, so a data key never means two things; the order of
 // ids is the order of creation. Columns have ids of their own within a table, which never return either.
@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <typeinfo>
@@ -57,7 +58,7 @@ enum class ObjectKind : uint8_t {
   extension = 15,
   trigger = 16,
   rule = 17,
-  policy = 18,  // or another note on row-level security
+  policy = 18,  // only of the trigger that a Policy is printed as
   collation = 19,
 };
 constexpr bool is_type_kind(ObjectKind kind) { return kind >= ObjectKind::enumeration && kind <= ObjectKind::domain; }
@@ -379,13 +380,45 @@ struct Trigger {
   bool operator==(const Trigger&) const = default;
   static constexpr auto fields() { return FieldList<&Trigger::id, &Trigger::name, &Trigger::table, &Trigger::sql, &Trigger::oldest_sqlite, &Trigger::identity>{}; }
 };
+using TriggerMap = std::map<uint64_t, Trigger>;
+
+/// A policy of row-level security, or one of a table's two switches for it. SQLite, dumps and earlier releases know it as a trigger, which
+/// schema_text/policy_text.hpp prints from these fields.
+struct Policy {
+  /// Numbers are stored: never reuse.
+  enum class Kind : uint8_t {
+    policy = 0,
+    enabled = 1,  // ENABLE ROW LEVEL SECURITY
+    forced = 2,   // FORCE ROW LEVEL SECURITY
+  };
+  uint64_t id = 0;
+  uint64_t table = 0;     // its id, or that of a partition
+  std::string trigger{};  // the stored name, which no trigger may have too
+  Kind kind = Kind::policy;
+  // A switch has none of the following.
+  std::string name{};
+  std::string command = "all";       // or select, insert, update, delete
+  bool permissive = true;            // else restrictive
+  std::string visible{};             // USING: an expression in PostgreSQL's dialect; empty: none
+  std::string check{};               // WITH CHECK, the same
+  std::vector<std::string> roles{};  // at least one; "public": all. role_ids_of() tells whom they mean
+  /// The cache of pg/depend/mentions.hpp, whose layer has the grammar of the expressions.
+  Decoded<std::optional<std::set<std::string>>> mentions{};
+
+  bool is_switch() const { return kind != Kind::policy; }
+  bool operator==(const Policy&) const = default;
+  static constexpr auto fields() {
+    return FieldList<&Policy::id, &Policy::table, &Policy::trigger, &Policy::kind, &Policy::name, &Policy::command, &Policy::permissive,
+                     &Policy::visible, &Policy::check, &Policy::roles>{};
+  }
+};
 
 /// What one schema has that another has not, object by object.
 struct SchemaChanges {
   std::vector<Table> tables;  // as they are now, new ones included
   std::vector<SchemaObject> objects;
-  std::vector<Trigger> triggers;
-  std::vector<uint64_t> gone;  // ids of all three kinds
+  std::vector<Trigger> triggers;  // and printed policies, because gateways of earlier releases read this too
+  std::vector<uint64_t> gone;     // ids of all kinds
 
   bool empty() const { return tables.empty() && objects.empty() && triggers.empty() && gone.empty(); }
   bool operator==(const SchemaChanges&) const = default;
@@ -535,7 +568,8 @@ struct Schema {
   uint64_t next_id = 1;  // of objects
   SharedMap<Table> tables;
   ObjectMap views;  // also materialized queries, partitions and the tables of modules
-  std::map<uint64_t, Trigger> triggers;
+  TriggerMap triggers;  // also rules
+  std::map<uint64_t, Policy> policies{};
   ObjectMap types{};
   ObjectMap routines{};
   ObjectMap namespaces{};  // the schemas beside public
@@ -564,7 +598,7 @@ struct Schema {
   void put(SchemaObject object);
   /// Returns an object for a change that keeps its kind. Throws std::out_of_range.
   SchemaObject& edit_object(uint64_t id);
-  /// Removes the table, trigger or other object with this id, if there is one.
+  /// Removes the table, trigger, policy or other object with this id, if there is one.
   void erase(uint64_t id);
 
   /// By stored name, ASCII case-insensitive; nullptr: none.
@@ -580,8 +614,18 @@ struct Schema {
   /// The migration of this name, if it is open; else nullptr.
   const OpenMigration* find_open(std::string_view name) const;
   OpenMigration* find_open(std::string_view name);
-  /// Triggers of a table or view, in order of creation.
+  /// Returns the id of the table, or of any of objects(), with this stored name; zero: there is none.
+  uint64_t relation_id(std::string_view name) const;
+  /// Returns the stored name for such an id; empty: there is none.
+  std::string_view relation_name(uint64_t id) const;
+  bool has_relation(uint64_t id) const { return tables.contains(id) || objects().contains(id); }
+  /// Returns the id of the trigger or policy with this stored name; zero: there is none.
+  uint64_t trigger_id(std::string_view name) const;
+  /// The triggers and rules of a table or view, in order of creation. A disabled one counts, because a replica's session may run it.
   std::vector<const Trigger*> triggers_of(std::string_view table) const;
+  bool has_triggers(std::string_view table) const;
+  /// The policies and switches of a table or partition, in order of creation.
+  std::vector<const Policy*> policies_on(std::string_view table) const;
 };
 
 /// The parts of Schema::objects().
@@ -589,18 +633,6 @@ constexpr ObjectMap Schema::* object_maps[]{&Schema::views, &Schema::types, &Sch
 
 /// It does not change any more.
 std::shared_ptr<const Schema> sealed(Schema schema);
-
-/// One row of sqlite_schema.
-struct SchemaRow {
-  std::string type;
-  std::string name;
-  std::string tbl_name;
-  uint64_t id = 0;                 // shown as rootpage; zero for views, triggers and full-text tables
-  std::optional<std::string> sql;  // nullopt: an automatic index
-};
-
-/// All rows, in order of creation.
-std::vector<SchemaRow> schema_rows(const Schema& schema);
 
 /// SQLite's own rule for names: ASCII letters compare without case.
 bool same_name(std::string_view a, std::string_view b);

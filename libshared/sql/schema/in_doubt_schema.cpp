@@ -51,6 +51,8 @@ InDoubtSchema::InDoubtSchema(Bytes draft, const SchemaChanges& changes, const Sc
       if (is_meant(changes.objects, id)) note(view.name);
     for (const auto& [id, trigger] : schema.triggers)
       if (is_meant(changes.triggers, id)) note(trigger.table);
+    for (const auto& [id, policy] : schema.policies)
+      if (is_meant(changes.triggers, id)) note(schema.relation_name(policy.table));
   };
   note_objects(now);
   note_objects(after);
@@ -65,7 +67,7 @@ void InDoubtSchema::note(std::string_view name) {
   any_word(name, [&](std::string word) { return words_.insert(std::move(word)), false; });
 }
 
-/// Adds the objects that use what is noted: views, tables with such triggers, and both tables of a foreign key.
+/// Adds the objects that use what is noted: views, tables with such triggers or policies, and both tables of a foreign key.
 void InDoubtSchema::spread(const Schema& schema) {
   const auto meant = [&](std::string_view text) {
     return any_word(text, [&](std::string_view word) { return words_.contains(word); });
@@ -74,6 +76,8 @@ void InDoubtSchema::spread(const Schema& schema) {
     if (meant(view.sql)) note(view.name);
   for (const auto& [id, trigger] : schema.triggers)
     if (meant(trigger.sql)) note(trigger.table);
+  for (const auto& [id, policy] : schema.policies)
+    if (meant(policy.visible) || meant(policy.check)) note(schema.relation_name(policy.table));
   for (const ForeignKey& key : foreign_keys(schema)) {
     if (!meant(key.child->name) && !meant(key.parent_name)) continue;
     note(key.child->name);

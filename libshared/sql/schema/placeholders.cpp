@@ -8,6 +8,7 @@
 #include "sql/parse/possible_names.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/sqlite_features.hpp"
 
 namespace ddb::sql {
@@ -51,7 +52,8 @@ Result<std::vector<std::string>> drop_unrelated_placeholders(sqlite3* shadow, co
   const auto needs_both = [&](const auto& entry) {
     return mentions_any(entry.second.sql, failing) && mentions_any(entry.second.sql, related);
   };
-  if (std::ranges::any_of(schema.views, needs_both) || std::ranges::any_of(schema.triggers, needs_both)) return creates;
+  const TriggerMap triggers = stored_triggers(schema);
+  if (std::ranges::any_of(schema.views, needs_both) || std::ranges::any_of(triggers, needs_both)) return creates;
   std::string drops;
   const auto drop = [&](const std::string& type, const auto& objects) {
     for (const auto& entry : objects) {
@@ -62,7 +64,7 @@ Result<std::vector<std::string>> drop_unrelated_placeholders(sqlite3* shadow, co
     }
   };
   drop("VIEW", schema.views);
-  drop("TRIGGER", schema.triggers);
+  drop("TRIGGER", triggers);
   if (auto dropped = run_with_library(shadow, drops); !dropped) return std::unexpected(dropped.error());
   return creates;
 }

@@ -7,6 +7,7 @@
 #include "sql/schema/changed_types.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/identities.hpp"
+#include "sql/schema_text/policy_text.hpp"
 
 namespace ddb::sql {
 
@@ -73,6 +74,17 @@ Result<void> check_untouched(const Map& base, const SchemaChanges& changes, cons
   return {};
 }
 
+/// The triggers and printed policies of `schema` that the changes replace or drop.
+TriggerMap touched_triggers(const Schema& schema, const SchemaChanges& changes) {
+  TriggerMap out;
+  const auto add = [&](uint64_t id) {
+    if (auto trigger = stored_trigger(schema, id)) out.emplace(id, *std::move(trigger));
+  };
+  for (const uint64_t id : changes.gone) add(id);
+  for (const Trigger& trigger : changes.triggers) add(trigger.id);
+  return out;
+}
+
 /// Whoever changes a type converts the tables that it knows. A table that the other side has defined meanwhile would be left out.
 Result<void> check_types_reach_tables(const Schema& base, const SchemaChanges& changes, const Schema& now,
                                       const std::set<uint64_t>& converted) {
@@ -95,15 +107,20 @@ SchemaChanges difference(const Schema& before, const Schema& after) {
   compare(before.tables, after.tables, changes.tables, changes.gone);
   compare(before.objects(), after.objects(), changes.objects, changes.gone);
   compare(before.triggers, after.triggers, changes.triggers, changes.gone);
+  for (const Policy* const policy : reprinted_policies(before, after)) changes.triggers.push_back(as_trigger(*policy, after));
+  for (const auto& [id, policy] : before.policies)
+    if (!after.policies.contains(id)) changes.gone.push_back(id);
   return changes;
 }
 
 Schema changed(Schema schema, const SchemaChanges& changes, const StatedIdentities& stated) {
   ObjectMap namespaces_before;
+  const std::vector<Trigger> orphans = orphaned_policies(schema, changes.gone);
   for (const uint64_t id : changes.gone) namespaces_before.insert(schema.namespaces.extract(id)), schema.erase(id);
   for (const Table& table : changes.tables) schema.tables.insert_or_assign(table.id, table);
   for (const SchemaObject& object : changes.objects) schema.put(object);
-  for (const Trigger& trigger : changes.triggers) schema.triggers.insert_or_assign(trigger.id, trigger);
+  for (const Trigger& trigger : orphans) put_trigger(schema, trigger);
+  for (const Trigger& trigger : changes.triggers) put_trigger(schema, trigger);
   identify_objects(schema, namespaces_before, stated);
   return schema;
 }
@@ -121,6 +138,10 @@ std::set<uint64_t> changed_for_users(const Schema& before, const Schema& after) 
       const auto at = b.triggers.find(id);
       const Table* const table = a.find_table(trigger.table);
       if (table != nullptr && (at == b.triggers.end() || at->second != trigger)) changed.insert(table->id);
+    }
+    for (const auto& [id, policy] : a.policies) {
+      const auto at = b.policies.find(id);
+      if (a.tables.contains(policy.table) && (at == b.policies.end() || at->second != policy)) changed.insert(policy.table);
     }
   };
   compare_triggers(before, after);
@@ -143,7 +164,7 @@ std::set<uint64_t> changed_for_users(const Schema& before, const Schema& after) 
 Result<Schema> merge(const Schema& base, const SchemaChanges& changes, const Schema& now) {
   auto may = check_untouched(base.tables, changes, changes.tables, now.tables);
   if (may) may = check_untouched(base.objects(), changes, changes.objects, now.objects());
-  if (may) may = check_untouched(base.triggers, changes, changes.triggers, now.triggers);
+  if (may) may = check_untouched(touched_triggers(base, changes), changes, changes.triggers, touched_triggers(now, changes));
   if (!may) return std::unexpected(may.error());
   Schema merged = changed(now, changes);
   const bool may_misplace = now.version != base.version && merged.namespaces != base.namespaces;

@@ -61,6 +61,8 @@ std::optional<Schema> part_for_definition(const Schema& schema, std::string_view
     if (resolves) names.add_all(trigger.sql);
     else if (names.has(trigger.name)) names.add(trigger.table);
   }
+  for (const auto& [id, policy] : schema.policies)
+    if (names.has(policy.trigger)) names.add(std::string{schema.relation_name(policy.table)});
   // SQLite's own tables and indexes, like the parts of a full-text table, exist because of objects with other names.
   if (names.has_prefix("sqlite_")) return std::nullopt;
 
@@ -77,7 +79,10 @@ std::optional<Schema> part_for_definition(const Schema& schema, std::string_view
     if (names.has(view.name)) part.put(view);
   for (const auto& [id, trigger] : schema.triggers)
     if (names.has(trigger.table)) part.triggers.emplace(id, trigger);
-  if (part.tables.size() + part.views.size() + part.triggers.size() > part_objects_max) return std::nullopt;
+  for (const auto& [id, policy] : schema.policies)
+    if (part.has_relation(policy.table)) part.policies.emplace(id, policy);
+  if (part.tables.size() + part.views.size() + part.triggers.size() + part.policies.size() > part_objects_max)
+    return std::nullopt;
   return part;
 }
 

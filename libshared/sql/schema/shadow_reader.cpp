@@ -29,6 +29,7 @@
 #include "sql/schema/stage_ddl.hpp"
 #include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/sqlite_features.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
@@ -451,7 +452,7 @@ Result<Schema> with_made(sqlite3* db, const Schema& before, std::string_view mad
 }
 
 template <class Map>
-Result<void> read_plain(sqlite3* db, std::string_view type, const Map& before, Schema& after) {
+Result<void> read_plain(sqlite3* db, std::string_view type, const Map& before, const Schema& earlier, Schema& after) {
   const auto found = objects(db, type);
   if (!found) return std::unexpected(found.error());
   const auto old = match(before, *found);
@@ -468,7 +469,9 @@ Result<void> read_plain(sqlite3* db, std::string_view type, const Map& before, S
     if (old[i] != nullptr && old[i]->name == object.name) object.identity = old[i]->identity;
     if constexpr (requires { object.table; }) {
       if (old[i] != nullptr && old[i]->table != object.table) object.identity.schema.clear();
-      after.triggers.emplace(object.id, std::move(object));
+      const auto policy = earlier.policies.find(object.id);
+      const bool is_same_policy = policy != earlier.policies.end() && old[i] != nullptr && old[i]->sql == object.sql;
+      put_trigger(after, std::move(object), is_same_policy ? &policy->second : nullptr);
     } else {
       after.put(std::move(object));
     }
@@ -503,10 +506,12 @@ Result<Schema> read_schema(sqlite3* db, const Schema& before, std::string_view m
   if (!made.empty()) return with_made(db, before, made);
   Schema after{.version = before.version, .next_id = before.next_id, .tables = {}, .views = {}, .triggers = {}, .open = before.open, .access = before.access, .beyond = before.beyond};
   if (auto done = read_tables(db, before, after); !done) return std::unexpected(done.error());
-  if (auto done = read_plain(db, "view", before.objects(), after); !done) return std::unexpected(done.error());
-  if (auto done = read_plain(db, "trigger", before.triggers, after); !done)
+  if (auto done = read_plain(db, "view", before.objects(), before, after); !done) return std::unexpected(done.error());
+  if (auto done = read_plain(db, "trigger", stored_triggers(before), before, after); !done)
     return std::unexpected(done.error());
-  if (after.tables != before.tables || after.objects() != before.objects() || after.triggers != before.triggers) ++after.version;
+  if (after.tables != before.tables || after.objects() != before.objects() || after.triggers != before.triggers ||
+      after.policies != before.policies)
+    ++after.version;
   return after;
 }
 

@@ -16,7 +16,7 @@ bool same_indexes(const Table& a, const Table& b) {
 }  // namespace
 
 bool same_definitions(const Schema& a, const Schema& b) {
-  return a.objects() == b.objects() && a.triggers == b.triggers &&
+  return a.objects() == b.objects() && a.triggers == b.triggers && a.policies == b.policies &&
          std::ranges::equal(a.tables, b.tables, [](const auto& one, const auto& other) {
            if (&one == &other) return true;
            return one.first == other.first && one.second.name == other.second.name && one.second.sql == other.second.sql &&

@@ -6,6 +6,7 @@
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema/schema_merge.hpp"
 #include "sql/schema/shadow_catalog.hpp"
+#include "sql/schema_text/policy_text.hpp"
 
 namespace ddb::sql {
 
@@ -124,10 +125,11 @@ Result<void> leaves_migration_alone(const Schema& before, const Schema& after) {
   const Schema next = migrated(before);
   for (const auto& keys : {keys_beyond(before, next), keys_beyond(next, before)})
     for (const ForeignKey& key : keys) ids.push_back(key.parent->id);
+  const TriggerMap triggers_before = stored_triggers(before), triggers_after = stored_triggers(after);
   for (const uint64_t id : ids) {
     if (auto done = kept(before.tables, after.tables, id); !done) return done;
     if (auto done = kept(before.objects(), after.objects(), id); !done) return done;
-    if (auto done = kept(before.triggers, after.triggers, id); !done) return done;
+    if (auto done = kept(triggers_before, triggers_after, id); !done) return done;
   }
   if (const auto both = ShadowCatalog::open(migrated(after)); !both)
     return fail(Code::try_again, "this does not go with migration " + open.name + ", which is open: " + both.error().message,

@@ -5,7 +5,6 @@
 #include "sql/parse/effects.hpp"
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/sources.hpp"
-#include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::sql {
@@ -25,27 +24,19 @@ bool may_read_rows(const Trigger& trigger, const Schema& schema) {
     const Head step = parse_head(s, span);
     if (step.kind != StatementKind::insert) return step.kind != StatementKind::select;
     const Table* const target = schema.find_table(step.dml.table);
-    return target == nullptr || target->text || has_firing_triggers(schema, target->name);
+    return target == nullptr || target->text || schema.has_triggers(target->name);
   };
   return !sources_of(s).empty() || calls_routine(trigger.sql) || std::ranges::any_of(parse_trigger(s).body, step_reads);
 }
 
 }  // namespace
 
-bool may_fire(const Trigger& trigger) { return !SecurityNote::of(trigger); }
-
-std::vector<const Trigger*> firing_triggers(const Schema& schema, std::string_view relation) {
-  std::vector<const Trigger*> found = schema.triggers_of(relation);
-  std::erase_if(found, [](const Trigger* trigger) { return !may_fire(*trigger); });
-  return found;
-}
-
 bool allows_snapshot(const Schema& schema, const Table& table, RowEvents events,
                      const std::function<bool(const Trigger&)>& is_program) {
   const auto needs_present = [&](const Trigger* trigger) {
     return !is_program(*trigger) && is_fired_by(*trigger, events) && may_read_rows(*trigger, schema);
   };
-  return !table.text && std::ranges::none_of(firing_triggers(schema, table.name), needs_present);
+  return !table.text && std::ranges::none_of(schema.triggers_of(table.name), needs_present);
 }
 
 }  // namespace ddb::sql

@@ -43,7 +43,6 @@ ObjectKind implied_kind(const Table& table, const Index& index) {
 ObjectIdentity implied_identity(const Trigger& trigger) {
   constexpr std::string_view rule = "rule ";
   const TriggerDescriptor& declared = descriptor_of(trigger);
-  if (!declared.note.empty()) return {ObjectKind::policy, "", declared.note.size() > 1 ? declared.note[1] : trigger.name};
   size_t on = trigger.name.rfind(" on " + trigger.table);        // "audit on item, insert", "rule keep on item"
   if (on == std::string::npos) on = trigger.name.rfind(" on ");  // SQLite has renamed the table
   if (declared.function) return {ObjectKind::trigger, "", trigger.name.substr(0, on)};

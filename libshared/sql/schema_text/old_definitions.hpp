@@ -13,7 +13,7 @@ namespace ddb::sql {
 ObjectKind implied_kind(std::string_view create, const ViewText& view);
 /// Tells a constraint from an index, for one whose text states neither.
 ObjectKind implied_kind(const Table& table, const Index& index);
-/// The kind and the own name of a trigger, a rule or a policy, without a schema.
+/// The kind and the own name of a trigger or a rule, without a schema.
 ObjectIdentity implied_identity(const Trigger& trigger);
 /// Whether a unique index with this name has to state that it is no constraint.
 bool may_imply_constraint(std::string_view name);

@@ -10,7 +10,7 @@ namespace ddb::sql {
 namespace {
 
 NameGroup name_group_of(ObjectKind kind) {
-  if (kind == ObjectKind::trigger || kind == ObjectKind::rule || kind == ObjectKind::policy) return NameGroup::triggers;
+  if (kind == ObjectKind::trigger || kind == ObjectKind::rule) return NameGroup::triggers;
   return kind == ObjectKind::routine ? NameGroup::routines : NameGroup::relations;
 }
 

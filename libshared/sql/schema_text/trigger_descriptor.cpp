@@ -13,8 +13,6 @@ namespace ddb::sql {
 namespace {
 
 constexpr std::string_view cannot_run = "'this trigger calls a stored function, which cannot run here'";
-/// SQLite accepts a column that the table does not have, and never fires the trigger.
-constexpr std::string_view note_event = "UPDATE OF row_security_note ON";
 /// By TriggerState. They are stored.
 constexpr std::array<std::string_view, 4> state_names{"origin", "disabled", "replica", "always"};
 
@@ -41,17 +39,6 @@ std::string encode_trigger_marks(const TriggerMarks& marks) {
   add(trigger_partition_begin, marks.partition);
   add(view_timing_begin, marks.view_timing);
   return out;
-}
-
-std::vector<std::string> decode_note(const ParsedStatement& s) {
-  const size_t body = s.is(3, "AFTER") ? 9 : 10;  // CREATE TRIGGER name AFTER UPDATE OF column ON table
-  if (!s.is(body, "BEGIN") || !s.is(body + 1, "SELECT") || s.cut({body - 5, body - 1}) != note_event) return {};
-  std::vector<std::string> texts;
-  for (size_t i = body + 2; i < s.tokens.size() && !s.is(i, "END"); i += 2) {
-    if (s.tokens[i].kind != TokenKind::string) return {};
-    texts.push_back(s.name(i));
-  }
-  return texts;
 }
 
 /// Releases before 0.3 have the function's steps in the body. The name tells such a trigger from a user's with a comment.
@@ -91,7 +78,7 @@ std::string RuleSource::added_to(std::string_view create) const {
 
 TriggerDescriptor TriggerDescriptor::decode(std::string_view create) {
   const ParsedStatement s = parse_statement(create);
-  TriggerDescriptor out{.function = decode_function(s), .note = decode_note(s)};
+  TriggerDescriptor out{.function = decode_function(s)};
   out.marks = decode_trigger_marks(gap_behind(s, s.tokens.size() - 2));
   if (const auto texts = list_in_mark(gap_behind(s, s.tokens.size() - 2), rule_source_begin); !texts.empty())
     out.rule = {texts.front(), {texts.begin() + 1, texts.end()}};
@@ -105,14 +92,6 @@ TriggerDescriptor TriggerDescriptor::decode(std::string_view create) {
     out.event = "TRUNCATE";
   out.uses = ExpressionUses::decode(s, on);
   return out;
-}
-
-std::string TriggerDescriptor::encode_note(std::string_view name, std::string_view table, const std::vector<std::string>& texts,
-                                           bool on_partition) {
-  std::string list;
-  for (const std::string& text : texts) list += (list.empty() ? "" : ", ") + quote_text(text);
-  return fmt::format("CREATE TRIGGER {} {} {} {} BEGIN SELECT {}; END", quote_name(name), on_partition ? "INSTEAD OF" : "AFTER",
-                     note_event, quote_name(table), list);
 }
 
 TriggerState TriggerMarks::state_in(const std::string& relation) const {

@@ -1,4 +1,4 @@
-// What a stored trigger is: one of SQLite's, a note on row-level security (row_security.hpp), or one that calls a function.
+// What a stored trigger is: one of SQLite's, a rule, or one that calls a function.
 //
 //   CREATE TRIGGER "t on item, insert" AFTER INSERT ON item BEGIN /* <CREATE TRIGGER> */ SELECT raise_error('...'), NEW."price"; END
 #pragma once
@@ -62,7 +62,6 @@ struct TriggerDescriptor {
   std::string_view event = {};  // INSERT, UPDATE, DELETE or TRUNCATE
   std::optional<FunctionTrigger> function =
       {};                               // only if PostgreSQL's grammar takes its source: any body may begin with a comment
-  std::vector<std::string> note = {};   // the texts of a note; empty: it is none
   std::optional<RuleSource> rule = {};  // releases before 0.6.0 kept none
   TriggerMarks marks = {};
   std::string relation = {};    // that it was created on
@@ -71,9 +70,6 @@ struct TriggerDescriptor {
 
   /// Of any text.
   static TriggerDescriptor decode(std::string_view create);
-  /// The whole CREATE TRIGGER of a note with at least one text.
-  static std::string encode_note(std::string_view name, std::string_view table, const std::vector<std::string>& texts,
-                                 bool on_partition = false);
 };
 
 /// Returns the CREATE TRIGGER with these marks, and on this table or view for SQLite.

@@ -5,7 +5,6 @@
 
 #include "sql/parse/assignments.hpp"
 #include "sql/parse/syntax_tree.hpp"
-#include "sql/schema_text/firing_triggers.hpp"
 #include "sql/write/plain_stage.hpp"
 #include "sql/write/temporary.hpp"
 
@@ -79,8 +78,7 @@ bool goes_in_pieces(const ParsedStatement& s, const Head& head, const ChangedTab
   const Table& table = changed.table;
   if (table.text && table.text->content != Content::own)
     return false;  // later pieces are read by their keys, and have no documents
-  const bool alone =
-      !has_firing_triggers(changed.schema, table.name) && d.from.empty() && d.order_limit.empty() && d.with.empty();
+  const bool alone = !changed.schema.has_triggers(table.name) && d.from.empty() && d.order_limit.empty() && d.with.empty();
   if (!alone || needs_claims(d, table) || tells_time(s) || changed.is_read_in(s, s.all())) return false;
   return head.kind == StatementKind::erase || (head.kind == StatementKind::update && !sets_key(s, d.set, table));
 }
@@ -92,8 +90,8 @@ RowByRowForm row_by_row_form(const ParsedStatement& s, const Head& head, const C
   if (table.text || d.on_conflict == OnConflict::fail || d.on_conflict == OnConflict::rollback) return none;
   // SQLite computes these parts between the rows, so their queries may see what was changed so far, or only run once.
   const auto sees_changes = [&](TokenSpan part) {
-    return has_query(s, part) && (has_firing_triggers(changed.schema, changed.table.name) || changed.is_read_in(s, part) ||
-                                  changed.is_read_in(s, d.with));
+    return has_query(s, part) &&
+           (changed.schema.has_triggers(changed.table.name) || changed.is_read_in(s, part) || changed.is_read_in(s, d.with));
   };
   if (sees_changes(d.returning) || sees_changes(d.upsert)) return none;
   if (head.kind == StatementKind::insert)
@@ -109,7 +107,7 @@ bool may_see_own_rows(const ParsedStatement& s, const Head& head, const ChangedT
   const auto sees_them = [&](TokenSpan part) {
     return has_query(s, part) && (changed.is_read_in(s, part) || changed.is_read_in(s, d.with));
   };
-  if (has_firing_triggers(changed.schema, changed.table.name) && (has_query(s, d.returning) || has_query(s, d.upsert)))
+  if (changed.schema.has_triggers(changed.table.name) && (has_query(s, d.returning) || has_query(s, d.upsert)))
     return true;  // theirs, too
   // SQLite computes the rows of INSERT ... SELECT, and the new values of UPDATE ... FROM, before it writes one.
   return sees_them(d.upsert) || sees_them(d.returning) || (d.from.empty() && (sees_them(d.where) || sees_them(d.set)));

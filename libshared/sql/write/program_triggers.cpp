@@ -11,7 +11,6 @@
 #include "sql/row/query.hpp"
 #include "sql/row/spill_queue.hpp"
 #include "sql/schema/alter_table.hpp"
-#include "sql/schema_text/firing_triggers.hpp"
 #include "sql/schema_text/old_definitions.hpp"
 #include "sql/schema_text/partition_tree.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -181,7 +180,7 @@ ProgramTriggers::Known::Known(const Schema& schema, Routines& routines, sqlite3*
   };
   std::vector<const Trigger*> bodies;
   for (const auto& [id, trigger] : schema.triggers)
-    if (may_fire(trigger) && !add_program(trigger, stored) && !as_replica && fires_in(descriptor_of(trigger).marks.state, false))
+    if (!add_program(trigger, stored) && !as_replica && fires_in(descriptor_of(trigger).marks.state, false))
       bodies.push_back(&trigger);
   for (const auto& [relation, set] : stored) {
     const Table* const table = schema.find_table(relation);

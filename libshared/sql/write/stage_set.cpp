@@ -12,7 +12,6 @@
 #include "sql/row/one_row_table.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema_text/create_text.hpp"
-#include "sql/schema_text/firing_triggers.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -216,7 +215,7 @@ Result<void> StageSet::prepare(const std::string& table_or_view, bool claims) {
     if (fresh) {
       if (auto done = create_triggers(name, ready->second); !done) {
         triggers_ready_.erase(ready);  // or the next statement would run without the rest of them
-        for (const Trigger* trigger : firing_triggers(*schema_, name))
+        for (const Trigger* trigger : schema_->triggers_of(name))
           (void)run_with_library(db_, "DROP TRIGGER IF EXISTS main." + quote_name(trigger->name));
         return done;
       }
@@ -228,7 +227,7 @@ Result<void> StageSet::prepare(const std::string& table_or_view, bool claims) {
 }
 
 Result<void> StageSet::create_triggers(const std::string& table_or_view, std::vector<std::string>& writes) {
-  for (const Trigger* trigger : triggers_ ? firing_triggers(*schema_, table_or_view) : std::vector<const Trigger*>{}) {
+  for (const Trigger* trigger : triggers_ ? schema_->triggers_of(table_or_view) : std::vector<const Trigger*>{}) {
     if (descriptor_of(*trigger).is_around_view || !fires_in(descriptor_of(*trigger).marks.state, false)) continue;
     if ((programs_.runs(*trigger) || programs_.has_bodies(table_or_view)) && schema_->find_object(table_or_view) == nullptr)
       continue;

@@ -8,6 +8,7 @@
 #include "sql/row/index_entries.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema/in_doubt_schema.hpp"
+#include "sql/schema_text/row_security.hpp"
 #include "sql/write/commit_file.hpp"
 
 namespace ddb::sql {
@@ -345,16 +346,11 @@ bool Transaction::still_fits(const Table& table, const Schema& now) const {
     return a.version == b.version || (changes_schema_ && only_loses(a, b));
   };
   if (is == now.tables.end() || !same(table, is->second)) return false;
-  const auto triggers = [&](const Schema& schema) {
-    std::vector<Trigger> all;
-    for (const Trigger* trigger : schema.triggers_of(table.name)) all.push_back(*trigger);
-    return all;
-  };
   const auto is_new = [&](const ForeignKey& key) {
     const auto was = schema_->tables.find(key.child->id);
     return same_name(key.parent_name, table.name) && (was == schema_->tables.end() || !same(was->second, *key.child));
   };
-  return std::ranges::none_of(foreign_keys(now), is_new) && triggers(now) == triggers(*schema_) &&
+  return std::ranges::none_of(foreign_keys(now), is_new) && has_same_triggers_and_policies(now, *schema_, table.name) &&
          (now.beyond == nullptr || kept_beyond(now, table.id) == kept_beyond(*schema_, table.id));
 }
 

@@ -8,6 +8,7 @@
 
 #include "codec/key.hpp"
 #include "sql/schema/shadow_catalog.hpp"
+#include "sql/schema_text/policy_text.hpp"
 
 using namespace ddb;
 
@@ -59,4 +60,15 @@ TEST_CASE("J13: whoever adds a field to a descriptor has to say whether it holds
   CHECK(sql::Index::fields().size == 15);
   CHECK(sql::OpenMigration::fields().size == 10);
   CHECK(sql::Access::fields().size == 11);
+}
+
+TEST_CASE("J13: a policy follows its table to the new id") {
+  const auto shadow = sql::ShadowCatalog::unloaded({});
+  REQUIRE(shadow->execute("CREATE TABLE t (a)"));
+  REQUIRE(shadow->execute(sql::new_policy_text({.name = "p", .roles = {"public"}}, shadow->schema(), "t")));
+  backup::Renumbering ids{shadow->schema()};
+  ids.begin_at(1000);
+  const sql::Schema restored = ids.objects(3, Timestamp{77});
+  CHECK(restored.policies.at(1001).table == 1000);
+  CHECK(restored.policies_on("t").size() == 1);
 }

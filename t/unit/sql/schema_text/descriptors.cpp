@@ -6,6 +6,7 @@
 #include "sql/schema_text/comments.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
@@ -129,11 +130,9 @@ TEST_CASE("descriptors: constraints in all of SQLite's forms") {
 TEST_CASE("descriptors: triggers") {
   AwkwardTexts text;
   for (int i = 0; i < 100; ++i) {
-    const std::vector texts{text(), text()};
-    REQUIRE((TriggerDescriptor::decode(TriggerDescriptor::encode_note(text(), text(), texts)).note == texts));
     const FunctionTrigger function{"CREATE TRIGGER 'x'", {{"NEW", quote_name(text())}, {"old", "b"}}};
     const auto trigger = TriggerDescriptor::decode("CREATE TRIGGER \"BEGIN /* a */\" AFTER DELETE ON t " + function.encode());
-    REQUIRE((trigger.function == function && trigger.event == "DELETE" && trigger.note.empty()));
+    REQUIRE((trigger.function == function && trigger.event == "DELETE"));
   }
 }
 
@@ -161,3 +160,23 @@ TEST_CASE("descriptors: copies and threads share one, until the text changes") {
 }
 
 }  // namespace ddb::sql
+
+TEST_CASE("descriptors: a policy is read from its printed trigger as it was") {
+  AwkwardTexts text;
+  for (int i = 0; i < 100; ++i) {
+    Schema schema;
+    schema.put({.id = 1, .name = text(), .sql = {}, .identity = {ObjectKind::partition}});
+    Table table;
+    table.id = 2, table.name = "t" + text();
+    schema.tables.emplace(table.id, table);
+    const uint64_t relation = 1 + (i % 2);
+    for (const Policy& policy :
+         {Policy{3, relation, text(), Policy::Kind::policy, text(), text(), i % 3 == 0, text(), text(), {text(), text()}},
+          Policy{4, relation, text(), Policy::Kind::policy, text(), "all", true, "", "", {"public"}},
+          Policy{5, relation, text(), Policy::Kind::enabled}, Policy{6, relation, text(), Policy::Kind::forced}}) {
+      put_trigger(schema, as_trigger(policy, schema));
+      REQUIRE((schema.policies.at(policy.id) == policy));
+    }
+    REQUIRE(schema.triggers.empty());
+  }
+}
