@@ -29,7 +29,8 @@ constexpr size_t unused_part_of_limit = 16;
 size_t memory_of(OpenDatabase& database) {
   constexpr size_t empty_bytes = 32 << 10, table_bytes = 8 << 10, other_bytes = 2 << 10;
   const auto schema = database.catalog().schema();
-  return empty_bytes + schema->tables.size() * table_bytes + (schema->objects().size() + schema->triggers.size()) * other_bytes;
+  return empty_bytes + schema->tables.size() * table_bytes +
+         (schema->objects().size() + schema->triggers.size() + schema->policies.size()) * other_bytes;
 }
 
 /// For the log and `ddb-status events`. An event that cannot be stored must not keep the client out.

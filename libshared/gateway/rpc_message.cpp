@@ -10,6 +10,7 @@
 #include "proto/overload.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/schema_text/policy_text.hpp"
 
 namespace ddb::gateway {
 
@@ -345,7 +346,7 @@ Bytes encode_schema(uint32_t id, const sql::Schema& schema, const std::set<std::
   // would lack its owner.
   for (const auto& [object, view] : schema.objects())
     if (is_told(view.name) || (!schema.views.contains(object) && !schema.routines.contains(object))) all.objects.push_back(view);
-  for (const auto& [object, trigger] : schema.triggers)
+  for (const auto& [object, trigger] : sql::stored_triggers(schema))
     if (is_told(trigger.table)) all.triggers.push_back(trigger);
   Bytes bytes;
   Packer out{bytes};

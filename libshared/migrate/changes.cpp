@@ -11,6 +11,7 @@
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::migrate {
@@ -347,7 +348,8 @@ std::vector<Change> changes_between(const Schema& before, const Matched& matched
     if (table == nullptr) table = before.find_table(trigger.table);
     return table == nullptr ? uint64_t{0} : table->id;
   };
-  compare_texts(Object::trigger, before.triggers, meant, after.triggers, means, table_of, touched, changes);
+  compare_texts(Object::trigger, sql::stored_triggers(before), meant, sql::stored_triggers(after), means, table_of, touched,
+                changes);
   return changes;
 }
 

@@ -12,6 +12,7 @@
 #include "sql/schema/rowid_layout.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema/shadow_reader.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/typed_table.hpp"
 
 namespace ddb::migrate {
@@ -242,6 +243,8 @@ Result<Matched> match(const Schema& before, const Trace& trace) {
   Matched matched{.schema = trace.schema(), .cells = {}};
   Schema& after = matched.schema;
   after.version = before.version + 1;
+  sql::TriggerMap triggers = sql::stored_triggers(after);  // by the names of their tables, whose ids change here
+  after.triggers.clear(), after.policies.clear();
   for (const auto& [id, old] : *old_of) {
     Table table = after.tables.at(id);
     after.tables.erase(id);
@@ -263,11 +266,12 @@ Result<Matched> match(const Schema& before, const Trace& trace) {
   }
   for (const auto objects : sql::object_maps)
     keep_names(before.*objects, after.*objects, [](const sql::SchemaObject&) { return uint64_t{0}; });
-  keep_names(before.triggers, after.triggers, [&](const sql::Trigger& trigger) {
+  keep_names(sql::stored_triggers(before), triggers, [&](const sql::Trigger& trigger) {
     const Table* table = after.find_table(trigger.table);
     const sql::SchemaObject* view = after.find_object(trigger.table);
     return table != nullptr ? table->id : view != nullptr ? view->id : UINT64_MAX;
   });
+  for (auto& [id, trigger] : triggers) sql::put_trigger(after, std::move(trigger));
   return matched;
 }
 

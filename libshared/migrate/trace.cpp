@@ -16,6 +16,8 @@
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/shadow_reader.hpp"
 #include "sql/schema_text/identities.hpp"
+#include "sql/schema_text/policy_text.hpp"
+#include "sql/schema_text/schema_rows.hpp"
 
 namespace ddb::migrate {
 
@@ -288,7 +290,7 @@ struct Trace::Impl {
         if (!was.contains(id) || was.at(id) != object) touch(object.name);
     };
     touch_others(schema.objects(), after->objects());
-    touch_others(schema.triggers, after->triggers);
+    touch_others(sql::stored_triggers(schema), sql::stored_triggers(*after));
     schema = *std::move(after);
     return {};
   }

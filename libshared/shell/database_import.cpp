@@ -14,6 +14,7 @@
 #include "sql/parse/schema.hpp"
 #include "sql/read/virtual_table.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema_text/policy_text.hpp"
 
 namespace ddb::shell {
 
@@ -309,7 +310,7 @@ Result<void> DatabaseImport::make(sql::Session& session, const SqliteObject& obj
   const auto same = [&](const auto& item) {
     return sql::same_name(item.second.name, object.name) && item.second.sql == object.sql;
   };
-  if (std::ranges::any_of((*schema)->objects(), same) || std::ranges::any_of((*schema)->triggers, same)) return {};
+  if (std::ranges::any_of((*schema)->objects(), same) || std::ranges::any_of(sql::stored_triggers(**schema), same)) return {};
   auto made = run(session, object.sql);
   if (!made) made.error().message = fmt::format("{} {}: {}", kind, object.name, made.error().message);
   return made;

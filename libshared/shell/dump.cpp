@@ -18,6 +18,7 @@
 #include "sql/read/virtual_table.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema_text/key_order_text.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/sequence_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -197,7 +198,7 @@ class Dump {
     }
     for (const auto& [id, view] : schema_->objects())
       if (wanted(view.name)) found[id] = view.sql;
-    for (const auto& [id, trigger] : schema_->triggers)
+    for (const auto& [id, trigger] : sql::stored_triggers(*schema_))
       if (wanted(trigger.table)) found[id] = trigger.sql;
     return found;
   }

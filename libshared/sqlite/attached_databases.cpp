@@ -39,9 +39,8 @@ bool is_in(const sql::Schema& schema, const std::string& name) {
   const auto has_index = [&](const auto& table) {
     return std::ranges::any_of(table.second.indexes, [&](const sql::Index& index) { return sql::same_name(index.name, name); });
   };
-  const auto is_trigger = [&](const auto& trigger) { return sql::same_name(trigger.second.name, name); };
   return schema.find_table(name) != nullptr || schema.find_object(name) != nullptr ||
-         std::ranges::any_of(schema.tables, has_index) || std::ranges::any_of(schema.triggers, is_trigger);
+         std::ranges::any_of(schema.tables, has_index) || schema.trigger_id(name) != 0;
 }
 
 /// The existing tables and the like that a statement names without their database.

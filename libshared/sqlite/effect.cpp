@@ -22,7 +22,7 @@ bool defines_name(const sql::Schema& schema, const std::string& name) {
   const auto is_named = [&](const auto& object) { return sql::same_name(object.name, name); };
   return schema.find_table(name) != nullptr || schema.find_object(name) != nullptr ||
          std::ranges::any_of(schema.tables, [&](const auto& one) { return std::ranges::any_of(one.second.indexes, is_named); }) ||
-         std::ranges::any_of(schema.triggers, [&](const auto& one) { return is_named(one.second); });
+         schema.trigger_id(name) != 0;
 }
 
 /// A temporary view counts as the cluster's: its triggers may write there.

@@ -8,6 +8,7 @@
 #include "sql/read/virtual_table.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema_text/schema_rows.hpp"
 #include "sqlite/connection.hpp"
 
 namespace ddb::sqlite {

@@ -9,6 +9,7 @@
 #include "sql/row/function_library.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "sql/write/temporary_triggers.hpp"
 #include "sqlite/calls.hpp"
 
@@ -85,7 +86,7 @@ void Mirror::fit(const std::shared_ptr<const sql::Schema>& schema, sqlite3* inne
   for (const auto& [id, table] : schema->tables)
     for (const sql::Index& index : table.indexes) run(sql::declarable_sql(table, index));
   for (const auto& [id, view] : schema->objects()) run(sql::declarable_sql(view));
-  for (const auto& [id, trigger] : schema->triggers) run(sql::declarable_sql(trigger));
+  for (const auto& [id, trigger] : sql::stored_triggers(*schema)) run(sql::declarable_sql(trigger));
   run("PRAGMA writable_schema = ON");  // the sqlite3 shell has a table sqlite_parameters
   // SQLite keeps these without the word TEMP, which an index does not take.
   each_row(inner,

@@ -10,7 +10,6 @@
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/table_functions.hpp"
 #include "pg/query/tree/walk.hpp"
-#include "sql/schema_text/firing_triggers.hpp"
 #include "sql/schema_text/row_security.hpp"
 
 namespace ddb::pg::queries {
@@ -113,7 +112,7 @@ MergePlan plan_merge(Rewriter& rewriter, const Merge& merge) {
   };
   MergePlan out{.key_size = merge.keys.size(),
                 .is_temporary = table.id >= sql::temporary_ids,
-                .has_triggers = table.id >= sql::temporary_ids || sql::has_firing_triggers(schema, table.name),
+                .has_triggers = table.id >= sql::temporary_ids || schema.has_triggers(table.name),
                 .has_policies = sql::RowSecurity::of(schema, table.name).enabled};
   for (Change action : merge.actions) {
     const bool is_matched = action.verb != Change::Verb::insert;

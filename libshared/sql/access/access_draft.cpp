@@ -18,7 +18,8 @@ namespace ddb::sql {
 namespace {
 
 bool has_record(const Schema& schema, uint64_t id) {
-  return schema.tables.contains(id) || schema.objects().contains(id) || schema.triggers.contains(id);
+  return schema.tables.contains(id) || schema.objects().contains(id) || schema.triggers.contains(id) ||
+         schema.policies.contains(id);
 }
 
 bool has_column_of(const Grant& grant, const Schema& schema) {
@@ -105,7 +106,7 @@ Result<AccessChange> AccessDraft::implied_by(const Schema& before, const Schema&
   for (const Grant& grant : grants.grants)
     if (has_column_of(grant, before) && after.tables.contains(grant.object) && !has_column_of(grant, after))
       change.edits.emplace_back(access_edit::Take{grant});
-  const bool may_bind = after.triggers.size() > before.triggers.size() && !policies_for_roles(after).empty();
+  const bool may_bind = after.policies.size() > before.policies.size() && !policies_for_roles(after).empty();
   if (maker == everybody && !may_bind) return change;
   const auto all = roles();
   if (!all) return std::unexpected(all.error());
@@ -207,7 +208,7 @@ Result<void> AccessDraft::complete(Catalog& database, Draft& draft, Schema& afte
   Access grants = **changed;
   renumber_objects(grants,
                    [&](uint64_t id) { return draft.owns(id) && !has_record(after, id) ? std::nullopt : std::optional{id}; });
-  std::erase_if(grants.policies, [&](const PolicyRoles& one) { return !after.triggers.contains(one.policy); });
+  std::erase_if(grants.policies, [&](const PolicyRoles& one) { return !after.policies.contains(one.policy); });
   if (main_ != nullptr) {
     const auto newest = main_ == &database ? nullptr : main_->newest_schema();
     if (!newest) return std::unexpected(newest.error());

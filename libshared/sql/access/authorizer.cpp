@@ -29,7 +29,6 @@
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/foreign_key.hpp"
-#include "sql/schema_text/firing_triggers.hpp"
 #include "sql/schema_text/inlined_views.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/row_security.hpp"
@@ -102,7 +101,7 @@ const Table* table_with_autoincrement(const Schema& schema) {
 
 struct HiddenRows {
   explicit HiddenRows(const Schema& schema)
-      : exist{has_security_notes(schema) ||
+      : exist{!schema.policies.empty() ||
               std::ranges::any_of(schema.views, [](const auto& entry) { return is_barrier_view(&entry.second); })} {}
   bool exist;
 };
@@ -395,7 +394,7 @@ struct Authorizer::Impl final : Examiner {
     if (right == Right::select && query.empty()) return {};
     const auto rights = view != nullptr && right == Right::select ? rights_of_view(id) : rights_of_owner(id);
     if (rights && rights->everything() && !may_read_lesser_view(query)) return {};
-    if (!rights && view == nullptr && query.empty() && !has_firing_triggers(*schema, name)) return {};
+    if (!rights && view == nullptr && query.empty() && !schema->has_triggers(name)) return {};
     if (!rights) return refuse(owner_is_missing(name));
     if (!query.empty()) {
       const auto inside = touched_by(query);
@@ -404,7 +403,7 @@ struct Authorizer::Impl final : Examiner {
     for (const Trigger* trigger : schema->triggers_of(name)) {
       const std::string sql = runnable_sql(*trigger);
       const ParsedStatement s = parse_statement(sql);
-      if (fired_by(s) != right || SecurityNote::of(*trigger)) continue;
+      if (fired_by(s) != right) continue;
       auto inside = touched_by_trigger(s, *trigger, name);
       if (!inside) return std::unexpected(to_sql_error(inside.error()));
       add_deletions(trigger_steps(s), under_replace, *inside);
@@ -440,7 +439,7 @@ struct Authorizer::Impl final : Examiner {
     for (const Trigger* trigger : schema->triggers_of(change.object)) {
       const std::string sql = runnable_sql(*trigger);
       const ParsedStatement s = parse_statement(sql);
-      if (fired_by(s) != change.right || SecurityNote::of(*trigger) || (by != nullptr && by->owns(object))) continue;
+      if (fired_by(s) != change.right || (by != nullptr && by->owns(object))) continue;
       if (by != nullptr)
         return deny_waiver(change.object, "triggers", "turn them on: RESET session_replication_role, or ENABLE TRIGGER ALL");
       const auto inside = touched_by_trigger(s, *trigger, change.object);
@@ -502,7 +501,7 @@ struct Authorizer::Impl final : Examiner {
     for (const Trigger* trigger : schema->triggers_of(touch.object)) {
       const std::string sql = runnable_sql(*trigger);
       const ParsedStatement s = parse_statement(sql);
-      if (fired_by(s) != touch.right || SecurityNote::of(*trigger)) continue;
+      if (fired_by(s) != touch.right) continue;
       // NEW and OLD count as reads of the trigger's table. No policy has filtered the old rows of a view.
       const bool is_unfiltered = schema->find_table(trigger->table) == nullptr && touch.right != Right::insert;
       const std::string on = is_unfiltered ? trigger->table : stage_name(trigger->table);
@@ -758,7 +757,7 @@ SqlResult<void> Authorizer::permits(const ParsedStatement& s, const std::shared_
   if (auto used = impl_->use(schema); !used) return std::unexpected(to_sql_error(used.error()));
   if (s.is(0, "TRUNCATE")) {  // which has a right of its own, and no policies
     const Touch emptied{Right::erase, s.name(1), {}};
-    if (auto may = impl_->followers_allowed(emptied, roles, 0); !may || !has_security_notes(*schema)) return may;
+    if (auto may = impl_->followers_allowed(emptied, roles, 0); !may || schema->policies.empty()) return may;
     return impl_->without_stand_ins(impl_->check_triggers(emptied, rights));
   }
   const ViewPath* const path = path_of_target(s, paths);

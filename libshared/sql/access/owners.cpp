@@ -4,7 +4,6 @@
 
 #include "sql/access/hidden_objects.hpp"
 #include "sql/parse/possible_names.hpp"
-#include "sql/schema_text/firing_triggers.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
@@ -20,7 +19,7 @@ bool acts_as_owner(const Schema& schema, uint64_t object) {
   if (schema.routines.contains(object)) return runs_as_owner(schema.routines.at(object));
   if (!schema.tables.contains(object)) return schema.views.contains(object);
   const Table& table = schema.tables.at(object);
-  return has_firing_triggers(schema, table.name) || !descriptor_of(table).expiry.empty() ||
+  return schema.has_triggers(table.name) || !descriptor_of(table).expiry.empty() ||
          materialized_query_of(schema, table) != nullptr || (table.text && table.text->content == Content::external);
 }
 

@@ -18,8 +18,8 @@ std::vector<uint64_t> bound_roles_of(const Policy& policy, const Access& grants)
 
 std::vector<Policy> policies_for_roles(const Schema& schema) {
   std::vector<Policy> out;
-  for (const auto& [id, trigger] : schema.triggers)
-    if (auto policy = Policy::of(trigger); policy && policy->roles.front() != "public") out.push_back(*std::move(policy));
+  for (const auto& [id, policy] : schema.policies)
+    if (!policy.is_switch() && policy.roles.front() != "public") out.push_back(policy);
   return out;
 }
 
@@ -49,13 +49,10 @@ void bind_policies(const Schema& schema, const Access& grants, const Access& rol
 }
 
 void print_policy_roles(Schema& schema, const Access& grants, const Access& roles) {
-  for (Policy& policy : policies_for_roles(schema)) {
-    const std::vector<std::string> before = policy.roles;
+  for (const Policy& policy : policies_for_roles(schema)) {
     const std::vector<uint64_t> ids = bound_roles_of(policy, grants);
     for (size_t i = 0; i < ids.size(); ++i)
-      if (const Role* const role = roles.find(ids[i])) policy.roles[i] = role->name;
-    Trigger& trigger = schema.triggers.at(policy.id);
-    if (policy.roles != before) trigger.sql = policy.text_in_place_of(trigger);
+      if (const Role* const role = roles.find(ids[i])) schema.policies.at(policy.id).roles[i] = role->name;
   }
 }
 

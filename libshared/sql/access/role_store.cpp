@@ -16,6 +16,7 @@
 #include "sql/catalog/drafts.hpp"
 #include "sql/catalog/schema_store.hpp"
 #include "sql/catalog/stored_access.hpp"
+#include "sql/schema_text/policy_text.hpp"
 
 namespace ddb::sql {
 
@@ -57,9 +58,12 @@ Result<RoleDependents> load_dependents(const Role& role, env::Meta& database, co
   const Access none, &grants = *access ? **access : none;
   const bool is_mentioned =
       std::ranges::count(grants.owners, role.id, &Owner::role) + std::ranges::count(grants.grants, role.id, &Grant::role) > 0;
-  const BytesView prefix = is_mentioned || *announced ? BytesView{proto::schema_prefix} : stored_triggers_prefix;
-  const auto keys = database.range(prefix, prefix_end(prefix));
-  const auto stored = keys ? decode_schema(keys->entries) : std::unexpected(keys.error());
+  const auto load = [&](BytesView prefix) {
+    return database.range(prefix, prefix_end(prefix)).and_then([](const auto& keys) { return decode_schema(keys.entries); });
+  };
+  auto stored = load(is_mentioned || *announced ? BytesView{proto::schema_prefix} : stored_triggers_prefix);
+  const auto lacks_table = [](const auto& entry) { return policy_in(entry.second).has_value(); };
+  if (stored && std::ranges::any_of(stored->schema.triggers, lacks_table)) stored = load(proto::schema_prefix);
   if (!stored) return std::unexpected(stored.error());
   RoleDependents found = dependents_of(role, stored->schema, grants, search.counts_privileges);
   if (!*announced || !found.objects.empty()) return found;
@@ -105,7 +109,7 @@ RoleDependents dependents_of(const Role& role, const Schema& schema, const Acces
   const Access alone{.roles = {role}};
   for (const Policy& policy : policies_for_roles(schema)) {
     if (std::ranges::count(role_ids_of(policy, grants, alone), std::optional{role.id}) == 0) continue;
-    out.objects.push_back("target of policy " + policy.name + " on table " + schema.triggers.at(policy.id).table);
+    out.objects.push_back("target of policy " + policy.name + " on table " + std::string{schema.relation_name(policy.table)});
     out.has_policies = true;
   }
   return out;

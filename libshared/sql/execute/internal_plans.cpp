@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "sql/schema_text/firing_triggers.hpp"
-
 namespace ddb::sql {
 
 SqlResult<std::shared_ptr<Plan>> InternalPlans::of(const std::string& sql, bool whole) {
@@ -35,7 +33,7 @@ Result<std::shared_ptr<Plan>> InternalPlans::of_action(const ForeignKeyChecks::C
   plan->main = *std::move(main);
   plan->load = *std::move(load);
   plan->table = change.child.id;
-  plan->in_pieces = change.set.empty() && !has_firing_triggers(planner_.schema(), change.child.name);
+  plan->in_pieces = change.set.empty() && !planner_.schema().has_triggers(change.child.name);
   if (!within && actions_.size() > plans_max) actions_.clear();
   actions_.emplace(text, plan);
   return plan;

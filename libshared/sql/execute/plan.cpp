@@ -425,7 +425,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_on_view(const ParsedStatement& s,
   // RT1: RETURNING does not see what the view's functions write. A rule's RETURNING reads just that.
   const auto is_program = [&](const Trigger* trigger) { return programs_.runs(*trigger); };
   if (plan && (*plan)->rows && !head.dml.returning.empty() && options_.statement_snapshots &&
-      std::ranges::all_of(firing_triggers(*schema_, view), is_program))
+      std::ranges::all_of(schema_->triggers_of(view), is_program))
     (*plan)->has_snapshot = (*plan)->reads_own_table = true;
   return plan;
 }
@@ -463,7 +463,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
   plan.table = table.id;
   plan.claims = head.kind != StatementKind::erase && needs_claims(head.dml, table);
   plan.only_ignores = head.dml.upsert.empty() ? head.dml.on_conflict == OnConflict::ignore : never_updates(s, head.dml);
-  const bool has_triggers = has_firing_triggers(*schema_, table.name);
+  const bool has_triggers = schema_->has_triggers(table.name);
   if (!has_triggers) plan.proposed = columns_set_as_proposed(s, head.dml, table);
   if (const Assigned names = head.dml.upsert.empty() ? nullptr : assigned_by(s))
     for (size_t i = 0; i < table.columns.size(); ++i)
@@ -523,7 +523,7 @@ SqlResult<std::shared_ptr<Plan>> Planner::make_dml(const ParsedStatement& s, con
 
 void Planner::take_rows_apart(const ParsedStatement& s, const Head& head, const Table& table, Plan& plan) const {
   const size_t programs = plan.triggers ? plan.triggers->all.size() : 0;  // they run after all rows (RT3)
-  if (firing_triggers(*schema_, table.name).size() > programs) return;
+  if (schema_->triggers_of(table.name).size() > programs) return;
   Edits edits{s.text};
   number_parameters(s, edits);
   fit_read_tables(s, edits);

@@ -45,7 +45,7 @@ bool may_need_any_view(const ParsedStatement& s, const Schema& schema) {
   if (s.head.kind >= StatementKind::create && s.head.kind <= StatementKind::alter) return true;
   if (s.head.kind == StatementKind::select || schema.objects().empty()) return false;
   const auto is_table = [&](const SourceName& source) { return schema.find_table(s.name(source.name)) != nullptr; };
-  return !schema.triggers.empty() || !std::ranges::all_of(sources_of(s), is_table);
+  return !schema.triggers.empty() || !schema.policies.empty() || !std::ranges::all_of(sources_of(s), is_table);
 }
 
 /// A session that can evaluate policies lacks no right where they cannot be put.

@@ -87,7 +87,7 @@ void Privileges::while_defining(uint64_t table, const std::function<void()>& bod
 }
 
 void Privileges::without_force(const std::function<void()>& body) {
-  if (role_ == everybody || role_ == unforced_ || !has_security_notes(*txn_.present_schema())) return body();
+  if (role_ == everybody || role_ == unforced_ || txn_.present_schema()->policies.empty()) return body();
   const uint64_t outer = std::exchange(unforced_, role_);
   renew_rights();
   body();

@@ -5,6 +5,7 @@
 #include "sql/parse/lexer.hpp"
 #include "sql/read/list_table.hpp"
 #include "sql/read/virtual_table.hpp"
+#include "sql/schema_text/schema_rows.hpp"
 
 namespace ddb::sql {
 

@@ -17,6 +17,7 @@
 #include "base/cause.hpp"
 #include "base/result.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/schema_text/schema_rows.hpp"
 
 namespace ddb::sql {
 

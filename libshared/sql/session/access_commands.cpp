@@ -6,6 +6,7 @@
 #include "sql/access/binder.hpp"
 #include "sql/access/policy_roles.hpp"
 #include "sql/catalog/stored_access.hpp"
+#include "sql/schema_text/policy_text.hpp"
 
 namespace ddb::sql {
 
@@ -171,11 +172,10 @@ Result<void> AccessCommands::leave_policies(uint64_t role) {
     const std::vector<std::string> names = std::exchange(policy.roles, {});
     for (size_t i = 0; i < ids.size(); ++i)
       if (ids[i] != role) policy.roles.push_back(names[i]);
-    const Trigger& stored = schema->triggers.at(policy.id);
-    const Table* const table = schema->find_table(stored.table);
+    const Table* const table = schema->find_table(schema->relation_name(policy.table));
     if (policy.roles == names || !privileges_.known_rights().owns(table != nullptr ? table->id : the_database)) continue;
-    auto done = executor_.schema_editor().define("DROP TRIGGER main." + quote_name(stored.name));
-    if (done && !policy.roles.empty()) done = executor_.schema_editor().define(policy.text_in_place_of(stored));
+    auto done = executor_.schema_editor().define("DROP TRIGGER main." + quote_name(policy.trigger));
+    if (done && !policy.roles.empty()) done = executor_.schema_editor().define(as_trigger(policy, *schema).sql);
     if (!done) return std::unexpected(from_sql_error(done.error()));
   }
   return {};

@@ -46,6 +46,20 @@ TEST_CASE("difference: what a rename does to the text of views and triggers is n
   CHECK(lines(between(before, "ALTER TABLE person RENAME name TO surname;")).ends_with("change view names, shared\n"));
 }
 
+TEST_CASE("difference: row-level security stays with a table that is renamed, or rebuilt and secured again") {
+  const std::string secure = "CREATE TRIGGER s AFTER UPDATE OF row_security_note ON person BEGIN SELECT 'enabled'; END;";
+  const auto renamed = between(person + secure, "ALTER TABLE person RENAME TO human;");
+  CHECK(lines(renamed) == "rename table human: was person, shared\n");
+  CHECK(renamed.after.policies_on("human").size() == 1);
+  const auto rebuilt = between(person + secure,
+                               "CREATE TABLE n (id integer primary key, name text not null, age int); INSERT INTO n SELECT * "
+                               "FROM person; DROP TABLE person; ALTER TABLE n RENAME TO person;" +
+                                   secure);
+  CHECK(lines(rebuilt) == "");
+  CHECK((rebuilt.after.policies == schema(person + secure).policies));
+  CHECK(lines(between(person + secure, "DROP TRIGGER s;")) == "drop trigger s, shared\n");
+}
+
 TEST_CASE("difference: a rule of expiry is a change, though it is a comment") {
   const auto found = between(person, "ALTER TABLE person ALTER name EXPIRE AFTER '1h';");
   CHECK(lines(found) == "change column person.name: rows expire after 1 hour, shared\n");

@@ -9,6 +9,7 @@
 #include "sql/row/query.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/schema/shadow_reader.hpp"
+#include "sql/schema_text/schema_rows.hpp"
 
 using namespace migrate_case;
 using sql::PrivateDb;

@@ -17,7 +17,6 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/row/sqlite_versions.hpp"
-#include "sql/schema_text/firing_triggers.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/partition_tree.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -36,7 +35,7 @@ struct UpdatableView {
 std::string_view event_of(Change::Verb verb) { return std::array{"INSERT", "UPDATE", "DELETE"}.at(static_cast<size_t>(verb)); }
 
 bool has_trigger_for(const sql::View& view, Change::Verb verb, const sql::Schema& schema) {
-  return std::ranges::any_of(sql::firing_triggers(schema, view.name), [&](const sql::Trigger* one) {
+  return std::ranges::any_of(schema.triggers_of(view.name), [&](const sql::Trigger* one) {
     return descriptor_of(*one).event == event_of(verb) && !descriptor_of(*one).is_around_view;
   });
 }

@@ -15,7 +15,6 @@
 #include "pg/query/bind/with.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/walk.hpp"
-#include "sql/schema_text/firing_triggers.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg::queries {
@@ -174,7 +173,7 @@ class MergeBinder {
 
   /// A trigger for UPDATE OF a column fires for all updated rows if any action assigns it.
   void assign_same_columns() {
-    if (!sql::has_firing_triggers(binder_.context.schema, table().name)) return;
+    if (!binder_.context.schema.has_triggers(table().name)) return;
     std::set<std::vector<std::string>> all;
     for (const Change& action : merge_.actions)
       for (const Assignment& one : action.assignments) all.insert(one.columns);

@@ -7,6 +7,7 @@
 #include "sql/catalog/databases.hpp"
 #include "sql/catalog/session_defaults.hpp"
 #include "sql/catalog/stored_access.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "unit/sql/database.hpp"
 
 using namespace ddb;
@@ -78,7 +79,7 @@ TEST_CASE_FIXTURE(TwoDatabases, "SE19: a commit does not bring back what others 
 }
 
 TEST_CASE_FIXTURE(TwoDatabases, "SE19: a policy of an earlier release is bound before its role is renamed") {
-  CHECK(run(*first, sql::Policy{.name = "p", .roles = {"ada"}}.create_text(*shop->schema(), "t")) == "");
+  CHECK(run(*first, sql::new_policy_text({.name = "p", .roles = {"ada"}}, *shop->schema(), "t")) == "");
   const std::vector<sql::PolicyRoles> bound = shop->schema()->access->policies;
   CHECK(bound.at(0).roles == std::vector{role("ada")->id});
   REQUIRE(shop->change_access([](const sql::Schema&, sql::Access& access) { return access.policies.clear(), Result<void>{}; }));
@@ -87,7 +88,7 @@ TEST_CASE_FIXTURE(TwoDatabases, "SE19: a policy of an earlier release is bound b
   CHECK(shop->schema()->access->policies == bound);
   CHECK(sql::policies_for_roles(*shop->schema()).at(0).roles.at(0) == "eve");
   CHECK(script(*first, "DROP OWNED BY eve; DROP ROLE eve") == "");
-  CHECK(shop->schema()->triggers.empty());
+  CHECK(shop->schema()->policies.empty());
 }
 
 TEST_CASE_FIXTURE(TwoDatabases, "SE19: what is revoked from an owner stays revoked through a dump, and can be granted again") {
