@@ -9,6 +9,7 @@
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema_text/mark_seals.hpp"
+#include "sql/schema_text/schema_rows.hpp"
 #include "sqlite/connection.hpp"
 
 namespace ddb::sqlite {
