@@ -224,7 +224,7 @@ class Securer {
       if (changes_it(touch)) require(examiner_.check_triggers(touch, of_target.rights));
     if (!restricts_target) return edits.apply();
     const auto reads_it = [&](const Touch& touch) {
-      return touch.right == Right::select && touch.object == stage_name(target->name) && !touch.column.empty();
+      return touch.right == Right::select && same_name(touch.object, stage_name(target->name)) && !touch.column.empty();
     };
     const bool reads = of_partition ? uses.back().right == Right::select : std::ranges::any_of(left, reads_it);
     secure_change(of_target, *target, reads, harmless.of_target(changed, change.where), edits);
@@ -360,7 +360,7 @@ class Securer {
     const ParsedStatement whole = parse_statement(query.sql);
     if (sources_of(whole).size() != 1 || !examiner_.add_stand_in(stand_in, table.name)) return nullptr;
     const auto touched = examiner_.touched_by(whole);
-    if (!touched || !std::ranges::all_of(*touched, [&](const Touch& touch) { return touch.object == stand_in; })) return nullptr;
+    if (!touched || !std::ranges::all_of(*touched, [&](const Touch& touch) { return same_name(touch.object, stand_in); })) return nullptr;
     const ParsedStatement s = parse_statement(std::string_view{query.sql}.substr(query.head.size()));
     return s.tree().root() == nullptr ? nullptr : std::make_shared<const ConditionTemplate>(s, read.alias);
   }

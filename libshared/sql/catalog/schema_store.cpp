@@ -150,13 +150,17 @@ Result<StoredSchema> with_changes(StoredSchema stored, const std::vector<env::Me
     if (is_access_key(key)) access_keys.push_back(erase(key));
     else drop_entry(key, stored, gone);
   }
-  const std::vector<Trigger> orphans = orphaned_policies(stored.schema, gone);
+  std::vector<uint64_t> touched = gone;
+  for (const auto& entry : written)
+    for (const std::string_view prefix : {table_prefix, view_prefix})
+      if (entry.key.starts_with(prefix)) touched.push_back(std::strtoull(entry.key.c_str() + prefix.size(), nullptr, 10));
+  const std::vector<Trigger> policies = printed_policies_of(stored.schema, touched);
   for (const uint64_t id : gone) stored.schema.erase(id);
   for (const auto& entry : written) {
     if (is_access_key(entry.key)) access_keys.push_back(put(entry.key, entry.value));
     else if (auto done = read_entry(entry, stored); !done) return std::unexpected(done.error());
   }
-  for (const Trigger& orphan : orphans) put_trigger(stored.schema, orphan);
+  follow_table_names(stored.schema, policies);
   for (const auto& entry : written) {  // last, because a policy needs its table
     if (!entry.key.starts_with(trigger_prefix)) continue;
     if (auto done = read_trigger(entry, stored.schema); !done) return std::unexpected(done.error());

@@ -115,11 +115,14 @@ SchemaChanges difference(const Schema& before, const Schema& after) {
 
 Schema changed(Schema schema, const SchemaChanges& changes, const StatedIdentities& stated) {
   ObjectMap namespaces_before;
-  const std::vector<Trigger> orphans = orphaned_policies(schema, changes.gone);
+  std::vector<uint64_t> touched = changes.gone;
+  for (const Table& table : changes.tables) touched.push_back(table.id);
+  for (const SchemaObject& object : changes.objects) touched.push_back(object.id);
+  const std::vector<Trigger> policies = printed_policies_of(schema, touched);
   for (const uint64_t id : changes.gone) namespaces_before.insert(schema.namespaces.extract(id)), schema.erase(id);
   for (const Table& table : changes.tables) schema.tables.insert_or_assign(table.id, table);
   for (const SchemaObject& object : changes.objects) schema.put(object);
-  for (const Trigger& trigger : orphans) put_trigger(schema, trigger);
+  follow_table_names(schema, policies);
   for (const Trigger& trigger : changes.triggers) put_trigger(schema, trigger);
   identify_objects(schema, namespaces_before, stated);
   return schema;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <array>
 #include <utility>
 
@@ -144,12 +145,19 @@ void put_trigger(Schema& schema, Trigger trigger, const Policy* printed_from) {
   }
 }
 
-std::vector<Trigger> orphaned_policies(const Schema& schema, std::span<const uint64_t> gone) {
+std::vector<Trigger> printed_policies_of(const Schema& schema, std::span<const uint64_t> relations) {
+  const std::set<uint64_t> wanted{relations.begin(), relations.end()};
   std::vector<Trigger> out;
   for (const auto& [id, policy] : schema.policies)
-    if (std::ranges::contains(gone, policy.table) && !std::ranges::contains(gone, id) && schema.has_relation(policy.table))
-      out.push_back(as_trigger(policy, schema));
+    if (wanted.contains(policy.table) && schema.has_relation(policy.table)) out.push_back(as_trigger(policy, schema));
   return out;
+}
+
+void follow_table_names(Schema& schema, const std::vector<Trigger>& printed) {
+  for (const Trigger& trigger : printed) {
+    const auto kept = schema.policies.find(trigger.id);
+    if (kept != schema.policies.end() && schema.relation_id(trigger.table) != kept->second.table) put_trigger(schema, trigger);
+  }
 }
 
 }  // namespace ddb::sql

@@ -36,8 +36,10 @@ std::optional<Policy> policy_in(const Trigger& trigger);
 /// Adds a trigger, or the policy that it stands for, in place of either with its id. The table of a policy must be there already: without
 /// one it remains a trigger, which SQLite then refuses. The text is not read if `printed_from` has the fields.
 void put_trigger(Schema& schema, Trigger trigger, const Policy* printed_from = nullptr);
-/// Prints the policies that would outlast their tables if the objects `gone` were erased. Earlier releases know a policy's table only by
-/// name, so these go to put_trigger() once the change is made, and pass to a table that has taken the name.
-std::vector<Trigger> orphaned_policies(const Schema& schema, std::span<const uint64_t> gone);
+/// Prints the policies of the tables and partitions with these ids, before a change replaces or erases those.
+std::vector<Trigger> printed_policies_of(const Schema& schema, std::span<const uint64_t> relations);
+/// Call it with those once the relations are changed, and before the change's own triggers are put. Earlier releases know a policy's
+/// table only by name, so a policy whose table has lost that name passes to the one that has taken it.
+void follow_table_names(Schema& schema, const std::vector<Trigger>& printed);
 
 }  // namespace ddb::sql

@@ -246,12 +246,12 @@ SqlResult<std::vector<ColumnInfo>> Dispatcher::describe(const ParsedStatement& s
       (s.head.kind >= StatementKind::select && s.head.kind <= StatementKind::erase) || s.head.kind == StatementKind::explain;
   if (!has_plan) return {};
   const Restore through{work_.planner().view_paths(), paths};
-  if (stack_.is_running()) return executor_.describe(s.text);
+  if (stack_.is_running()) return executor_.describe(s.text, &s);
   const auto clause = find_as_of(s);
   const auto at =
       block_.is_open() ? block_.as_of() : time_.resolve(clause ? clause->when : time_.fixed_setting()).value_or(env::Past{});
   if (auto begun = control_.begin(at); !begun) return std::unexpected(to_sql_error(begun.error()));
-  auto columns = clause ? executor_.describe(without(s, *clause)) : executor_.describe(s.text);
+  auto columns = clause ? executor_.describe(without(s, *clause)) : executor_.describe(s.text, &s);
   if (!block_.is_open()) control_.rollback();
   return columns;
 }

@@ -317,3 +317,19 @@ TEST_CASE("pg_roles has each role once") {
   CHECK(rows(notes, "SELECT rolname FROM pg_roles ORDER BY 1") ==
         rows(notes, "SELECT DISTINCT rolname FROM pg_roles ORDER BY 1"));
 }
+
+TEST_CASE("a trigger that spells its table in other letters takes no policy from a later change") {
+  Talk talk;
+  REQUIRE(does(talk,
+               "CREATE ROLE clerk; CREATE TABLE bank (id int PRIMARY KEY); CREATE TABLE log (id int);"
+               "CREATE TABLE account (id int PRIMARY KEY, bank int REFERENCES bank ON DELETE CASCADE, owner text);"
+               "INSERT INTO bank VALUES (1), (2); INSERT INTO account VALUES (1, 1, 'clerk'), (2, 1, 'other');"
+               "GRANT ALL ON bank, account, log TO clerk; ALTER TABLE account ENABLE ROW LEVEL SECURITY;"
+               "CREATE POLICY own ON account FOR SELECT USING (owner = current_user);"
+               "CREATE POLICY every ON account FOR UPDATE USING (true)"));
+  const auto other_dialect = sql::Session::open(talk.memory.kv, *talk.memory.catalog, {});
+  REQUIRE((*other_dialect)->execute("CREATE TRIGGER gone AFTER DELETE ON ACCOUNT BEGIN INSERT INTO log VALUES (old.id); END"));
+  REQUIRE(does(talk, "SET ROLE clerk"));
+  (void)talk.sql("DELETE FROM bank WHERE id = 2");  // checking it leaves a stand-in with the trigger's spelling
+  CHECK(rows(talk, "UPDATE account SET bank = bank RETURNING id") == "1");
+}

@@ -124,6 +124,21 @@ TEST_CASE_FIXTURE(StoredPolicies, "policy records: a table that an earlier relea
   CHECK(loaded().policies.at(policy.id).table == 9);
 }
 
+TEST_CASE_FIXTURE(StoredPolicies, "policy records: they stay with the name when an earlier release gives it to another table") {
+  (void)loaded();
+  Table renamed = *schema.find_table("t"), successor = renamed;
+  renamed.name = renamed.identity.name = "t_old";
+  successor.id = 9;
+  const Schema swapped = changed(schema, {.tables = {renamed, successor}, .objects = {}, .triggers = {}, .gone = {}});
+  CHECK(swapped.policies_on("t").size() == 2);
+  CHECK(swapped.policies_on("t_old").empty());
+  // Without a successor they are triggers on no table, which SQLite refuses. So none is added while a migration renames its table.
+  CHECK(changed(schema, {.tables = {renamed}, .objects = {}, .triggers = {}, .gone = {}}).policies_on("t_old").empty());
+  write("schema/table/1", codec::encode(renamed));
+  write("schema/table/9", codec::encode(successor));
+  CHECK(loaded().policies.at(policy.id).table == 9);
+}
+
 TEST_CASE_FIXTURE(StoredPolicies, "policy records: none is saved without its table, or loaded without roles") {
   Schema broken = schema;
   broken.tables.erase(policy.table);
