@@ -5,6 +5,7 @@
 #include "sql/parse/lexer.hpp"
 #include "sql/read/list_table.hpp"
 #include "sql/read/virtual_table.hpp"
+#include "sql/schema_text/mark_seals.hpp"
 
 namespace ddb::sql {
 
@@ -16,6 +17,7 @@ int register_schema_table(ReadContext* context) {
                                const auto hidden = context->hidden ? context->hidden() : nullptr;
                                for (SchemaRow& row : schema_rows(*context->schema)) {
                                  if (hidden && hidden->contains(to_lower(row.tbl_name))) continue;
+                                 if (row.sql) row.sql = with_seals(*row.sql);
                                  if (auto table = row.type == "view" ? find_module_table(*context->schema, row.name) : std::nullopt) {
                                    row.type = "table";
                                    row.sql = std::move(table->sql);
