@@ -14,6 +14,7 @@
 #include "backup/times.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/schema_text/mark_seals.hpp"
 
 namespace ddb::backup {
 
@@ -60,6 +61,15 @@ std::string_view event_of(Loss::Kind kind) {
   return {};
 }
 
+/// The statements as a client must send them to keep their marks.
+std::string sealed_line(std::string_view statements) {
+  sql::StatementSplitter splitter;
+  splitter.feed(statements);
+  std::string sealed;
+  for (std::string_view statement; splitter.next(statement);) sealed += sql::with_seals(statement);
+  return sql::on_one_line(sealed + sql::with_seals(splitter.rest()));
+}
+
 using Copies = std::map<std::pair<uint64_t, std::string>, int>;
 
 /// `copies`: counts those of each table that earlier commands make.
@@ -71,11 +81,11 @@ std::string undo_command(const Loss& loss, const std::vector<std::string>& sourc
         shell_word(fmt::format("{}, so create the policy by hand: a restore of its table with --to {} and --as shows it",
                                loss.obstacle, loss.before.value)));
   if (!loss.obstacle.empty())
-    return fmt::format("echo {} >&2; false", shell_word(loss.obstacle + ", so adapt this: " + sql::on_one_line(loss.definition)));
+    return fmt::format("echo {} >&2; false", shell_word(loss.obstacle + ", so adapt this: " + sealed_line(loss.definition)));
   if (!loss.definition.empty())
     return fmt::format("ddb-route{} -c {}",
                        loss.renamed.empty() ? database : with_value("--database", "--database", loss.renamed),
-                       shell_word(sql::on_one_line(loss.definition)));
+                       shell_word(sealed_line(loss.definition)));
   std::string command = "ddb-backup restore";
   for (const std::string& word : source) command += " " + shell_word(word);
   command += fmt::format(" --to {}{}", loss.before.value, database);

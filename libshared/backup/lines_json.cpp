@@ -14,6 +14,7 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema_text/mark_seals.hpp"
 
 namespace ddb::backup {
 
@@ -68,7 +69,8 @@ std::string json_definition(const sql::Table& table) {
   for (const sql::Column& column : table.columns)
     columns += fmt::format(R"({}{{"name":{},"type":{}}})", columns.empty() ? "" : ",", json_text(column.name),
                            json_text(std::string{sql::without_affinity_suffix(column.type)}));
-  return fmt::format(R"("table":{},"columns":[{}],"sql":{})", json_text(table.name), columns, json_text(table.sql));
+  return fmt::format(R"("table":{},"columns":[{}],"sql":{})", json_text(table.name), columns,
+                     json_text(sql::with_seals(table.sql)));
 }
 
 /// Whether rows older than the column have what its DEFAULT says now. A column that is computed has other values in each.

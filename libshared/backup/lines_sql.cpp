@@ -12,6 +12,7 @@
 #include "sql/parse/rewriter.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema_text/mark_seals.hpp"
 
 namespace ddb::backup {
 
@@ -100,7 +101,7 @@ class SqlLines final : public Lines {
     return "DROP TABLE IF EXISTS " + sql::quote_name(table.name) + ";\n";
   }
   std::string reset(const sql::Table& table, Timestamp position) override {
-    return drop(table, position) + copied_.of(table).sql + ";\n";
+    return drop(table, position) + sql::with_seals(copied_.of(table).sql) + ";\n";
   }
   std::string copy(const sql::Table& table, Timestamp, const sql::Row& row) override {
     return insert("INSERT", copied_.of(table), row);
@@ -121,11 +122,11 @@ class SqlLines final : public Lines {
       for (const sql::Column& column : table.columns) of += fmt::format(" {}", column.id);
       for (const sql::Index& index : copied_.of(table).indexes) {
         if (index.sql.empty() || index.state != sql::IndexState::public_) continue;
-        all[index.id] = {"DROP INDEX IF EXISTS " + sql::quote_name(index.name), index.sql, of};
+        all[index.id] = {"DROP INDEX IF EXISTS " + sql::quote_name(index.name), sql::with_seals(index.sql), of};
       }
     }
     for (const sql::View& view : followed.views)
-      all[view.id] = {"DROP VIEW IF EXISTS " + sql::quote_name(view.name), view.sql, {}};
+      all[view.id] = {"DROP VIEW IF EXISTS " + sql::quote_name(view.name), sql::with_seals(view.sql), {}};
     return all;
   }
 
