@@ -5,7 +5,7 @@
 . "$top/t/lib/cluster.sh"
 . "$top/t/lib/pg.sh"
 
-for program in curl sqlite3; do command -v $program >/dev/null || test_skip_all "no $program"; done
+for program in curl jq python3 sqlite3; do command -v $program >/dev/null || test_skip_all "no $program"; done
 
 # job NAME: a table whose comment looks like the source of its DEFAULT.
 job() {
@@ -77,8 +77,53 @@ test_expect_success 'nor does an SQLite file, and a second import finds its tabl
 	done
 '
 
-test_expect_success 'nor the import of an earlier release, which begins its sessions with this PRAGMA' '
-	answer "CREATE DATABASE earlier" && remote earlier -c "PRAGMA foreign_keys = OFF" -c "$(unsealed schema.sql)" && has_marks --database earlier
+# Sends each argument after the database as ddb-route -r of 0.5.0 does.
+cat >earlier.py <<'END'
+import os, socket, struct, sys
+def text(value):
+    return b'\xdb' + struct.pack('>I', len(value.encode())) + value.encode()
+host, port = os.environ['DDB_RPC'].rsplit(':', 1)
+with socket.create_connection((host, int(port))) as gateway:
+    calls = [('login', b'\x91' + text('tester')), ('use', b'\x91' + text(sys.argv[1]))]
+    for method, parameters in calls + [('stream', b'\x92' + text(sql) + b'\x90') for sql in sys.argv[2:]]:
+        gateway.sendall(b'\x94\x00\x01' + text(method) + parameters)
+        reply = gateway.recv(65536)
+        assert reply.startswith(b'\x94\x01\x01\xc0'), reply
+END
+
+test_expect_success 'nor the import or the batches of an earlier shell; the same PRAGMA of this shell changes nothing' '
+	n=0 && for pragma in "PRAGMA foreign_keys = OFF" "PRAGMA foreign_keys=OFF;"; do
+		n=$((n + 1)) && python3 earlier.py marked "$pragma" "CREATE TABLE old$n (/* pg types */ a)" &&
+			remote marked -c ".schema old$n" | grep -F "/*ddb*//* pg types */" && remote marked -c "DROP TABLE old$n" &&
+			remote ddb -c "$pragma" -c "$(job new$n)" && keeps_default new$n || return
+	done
+'
+
+test_expect_success 'a client of PostgreSQL is warned, and may set the PRAGMA' '
+	create="CREATE TABLE dialect (a, CHECK (/* not valid */ a > 0))" &&
+	sql -c "$create" 2>err && grep "looks like one of ddb.s marks" err && ddb-route -c ".schema dialect" >got && ! grep -F "/*ddb*/" got &&
+	sql -c "DROP TABLE dialect" -c "PRAGMA unsealed_marks = ON" -c "$create" 2>err && test_cmp /dev/null err &&
+	ddb-route -c ".schema dialect" | grep -F "/*ddb*//* not valid */"
+'
+
+test_expect_success 'table_info seals a DEFAULT' '
+	ddb-route -c "CREATE TABLE sourced (a INT DEFAULT (3 /*ddb*//* default: 3 */ + 0))" &&
+	for query in "PRAGMA table_info(sourced)" "PRAGMA table_xinfo(sourced)" "SELECT dflt_value FROM pragma_table_info('\''sourced'\'')" \
+		"SELECT dflt_value FROM pragma_table_xinfo('\''sourced'\'')"; do
+		ddb-route -c "$query" | grep -F "/*ddb*//* default: 3 */" || return
+	done
+'
+
+test_expect_success 'feeds have seals' '
+	ddb-changes --database marked --snapshot --once --sql >feed.sql && grep -F "/*ddb*//* pg types */" feed.sql &&
+	ddb-changes --database marked --snapshot --once >feed.json && grep -F "/*ddb*//* pg types */" feed.json
+'
+
+test_expect_success 'an undo command keeps the marks' '
+	sql -d marked -c "ALTER TABLE item ADD CONSTRAINT small CHECK (n < 9) NOT VALID" && ddb-backup incr saved &&
+	sql -d marked -c "ALTER TABLE item DROP CONSTRAINT small" && ddb-backup incr saved &&
+	ddb-backup history saved --json | jq -r "select(.event == \"drop check\") | .undo" >undo.sh && sh undo.sh 2>err && test_cmp /dev/null err &&
+	ddb-route --database marked -c ".schema item" | grep -F "/*ddb*//* not valid */"
 '
 
 test_expect_success 'a program of an adopted file gets seals, and its own comments are plain' '
@@ -86,7 +131,10 @@ test_expect_success 'a program of an adopted file gets seals, and its own commen
 	ask <old.sql && ask "SELECT sql FROM sqlite_schema WHERE name = '\''item'\''" >before && grep -F "/*ddb*//* pg types */" before &&
 	ask "PRAGMA writable_schema = ON; UPDATE sqlite_schema SET sql = replace(sql, '\''name text'\'', '\''name /* comment: x */ text'\'') WHERE name = '\''item'\''" &&
 	ask "SELECT sql FROM sqlite_schema WHERE name = '\''item'\''" >after && sed "s|name text|name /*\tcomment: x */ text|" before | test_cmp - after &&
-	ask "$(job job)" && ask ".schema job" | grep "/[*].default: 5" >line && ! grep -F "/* default" line
+	ask "$(job job)" && ask ".schema job" | grep "/[*].default: 5" >line && ! grep -F "/* default" line &&
+	ask "PRAGMA unsealed_marks = ON; PRAGMA writable_schema = ON;
+		UPDATE sqlite_schema SET sql = replace(replace(sql, '\''/*ddb*/'\'', '\'\''), '\''name '\'', '\''name  '\'') WHERE name = '\''item'\''" &&
+	ask "SELECT sql FROM sqlite_schema WHERE name = '\''item'\''" | grep -F "/*ddb*//* pg types */"
 '
 
 test_done

@@ -7,6 +7,7 @@
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/schema/schema_merge.hpp"
+#include "sql/schema_text/mark_seals.hpp"
 
 namespace ddb::gateway {
 
@@ -79,6 +80,8 @@ sql::SqlResult<sql::StatementResult> RemoteSession::execute(std::string_view sql
     }
     return {};
   };
+  const std::string sealed = sql::begins_unsealed_load(sql, true) ? sql::as_sealing_client(sql) : "";
+  if (!sealed.empty()) sql = sealed;
   std::optional<bool> open;
   const auto done = client_->call(
       "stream", [&](Bytes& out) { pack_text_and_parameters(out, sql, parameters); },

@@ -10,6 +10,7 @@
 #include "gateway/rpc_message.hpp"
 #include "gateway/served_session.hpp"
 #include "gateway/unread.hpp"
+#include "sql/schema_text/mark_seals.hpp"
 
 namespace ddb::gateway {
 
@@ -312,10 +313,13 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
 
   sql::SqlResult<sql::StatementResult> execute(const ExecuteCall& call, sql::RowSink& rows) {
     if (auto opened = open_account(); !opened) return std::unexpected(opened.error());
-    // Up to 0.5.0, ddb-route import begins each session so, and then sends the marks of a file without seals.
-    const bool is_old_import = !session_.is_open() && call.streams && call.sql == "PRAGMA foreign_keys = OFF";
+    const bool is_first = !session_.is_open();
     auto result = session_.execute(call.sql, call.parameters, rows, arrived_);
-    return result && is_old_import ? session_.execute("PRAGMA unsealed_marks = ON", {}, rows, arrived_) : result;
+    if (!result || result->kind != sql::StatementKind::pragma || !call.streams || chose_marks_) return result;
+    const sql::PragmaHead pragma = sql::parse_statement(call.sql).head.pragma;
+    chose_marks_ = pragma.name == "unsealed_marks" && pragma.assigns;
+    if (!sql::begins_unsealed_load(call.sql, is_first)) return result;
+    return session_.execute("PRAGMA unsealed_marks = ON", {}, rows, arrived_);
   }
 
   void end() {
@@ -331,6 +335,7 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
   net::ConnectionPtr connection_;
   net::Timer greeting_{server_.loop};
   Instant arrived_{};  // the running statement
+  bool chose_marks_ = false;  // the client has set PRAGMA unsealed_marks
   RequestReader reader_;
   std::deque<Request> waiting_;  // at most requests_waiting_max
   std::optional<uint32_t> running_;

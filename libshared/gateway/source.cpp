@@ -58,7 +58,7 @@ class ServedGateway final : public Source {
     if (auto opened = client->open(); !opened) return std::unexpected(opened.error());
     auto made = std::make_unique<RemoteSession>(std::move(client));
     if (!options.foreign_keys) {
-      if (const auto off = made->execute("PRAGMA foreign_keys = 0"); !off) return std::unexpected(off.error().error);
+      if (const auto off = made->execute("PRAGMA foreign_keys = OFF"); !off) return std::unexpected(off.error().error);
     }
     return made;
   }

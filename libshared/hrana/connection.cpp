@@ -8,6 +8,7 @@
 #include "sql/parse/head.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/row/query.hpp"
+#include "sql/schema_text/mark_seals.hpp"
 #include "sql/session/pragma.hpp"
 #include "sql/session/pragma_columns.hpp"
 
@@ -105,6 +106,11 @@ sql::SqlResult<sql::StatementResult> Connection::execute(std::string_view text, 
   if (auto locked = lock_for(text); !locked) return std::unexpected(locked.error());
   auto result = session_.execute(text, parameters, rows, arrived);
   if (!session_.in_transaction()) lock_.reset();
+  // Only a client that has sent nothing else since this PRAGMA may resume with the head of a dump.
+  if (const auto keys = switches_.find("foreign_keys"); keys != switches_.end() && result &&
+                                                        result->kind != sql::StatementKind::pragma &&
+                                                        keys->second.contains("=OFF") && sql::is_dump_pragma(keys->second))
+    keys->second = "PRAGMA foreign_keys = OFF";
   if (result && may_set_state(result->kind)) {
     const sql::ParsedStatement statement = sql::parse_statement(text);
     note_state(statement);

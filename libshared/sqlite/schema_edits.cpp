@@ -84,8 +84,8 @@ class SchemaCopy {
 /// Turns the difference between two lists of objects into definitions.
 class SchemaEdit {
  public:
-  SchemaEdit(const sql::Schema& schema, ListedObjects before, ListedObjects after)
-      : schema_{schema}, before_{std::move(before)}, after_{std::move(after)} {}
+  SchemaEdit(const sql::Schema& schema, ListedObjects before, ListedObjects after, bool takes_unsealed_marks)
+      : schema_{schema}, before_{std::move(before)}, after_{std::move(after)}, takes_unsealed_marks_{takes_unsealed_marks} {}
 
   Result<std::vector<std::string>> definitions() && {
     for (const auto& [rowid, was] : before_) {
@@ -134,7 +134,8 @@ class SchemaEdit {
     }
     const sql::Table* const table = schema_.find_table(was.name);
     if (table == nullptr || table->text) return refuse(was, "is no ordinary table");
-    const auto steps = sql::redefinition_steps(*table, sql::without_seals(sql::with_plain_comments(is.sql)), schema_);
+    const std::string screened = takes_unsealed_marks_ ? is.sql : sql::with_plain_comments(is.sql);
+    const auto steps = sql::redefinition_steps(*table, sql::without_seals(screened), schema_);
     if (!steps) return std::unexpected(steps.error());
     for (const std::string& step : *steps) steps_.push_back(sql::with_seals(step));
     return {};
@@ -166,6 +167,7 @@ class SchemaEdit {
 
   const sql::Schema& schema_;
   const ListedObjects before_, after_;
+  const bool takes_unsealed_marks_;
   std::vector<std::string> steps_;
   std::set<std::string> hosts_;  // of triggers, in lower case
 };
@@ -183,7 +185,10 @@ sql::SqlResult<sql::StatementResult> edit_schema_once(const Statement& statement
   ListedObjects before = copy.objects();
   const auto changes = copy.edit(sql::parse_statement(statement.sql), statement.arguments);
   if (!changes) return failed(changes.error());
-  const auto steps = SchemaEdit{**schema, std::move(before), copy.objects()}.definitions();
+  Answer unsealed;
+  if (auto read = connection.run("PRAGMA unsealed_marks", {}, unsealed); !read) return read;
+  const auto steps =
+      SchemaEdit{**schema, std::move(before), copy.objects(), std::get<int64_t>(unsealed.at(0, 0)) != 0}.definitions();
   if (!steps) return failed(steps.error());
   for (const std::string& step : *steps)
     if (auto ran = connection.run(step, {}, rows); !ran) return ran;

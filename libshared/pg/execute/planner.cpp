@@ -51,6 +51,18 @@ bool has_same_columns(const Statement& before, const Statement& now) {
   return !before.columns || before.columns->empty() || !now.columns || std::ranges::equal(*before.columns, *now.columns, same);
 }
 
+bool takes_unsealed_marks(sql::Session& session) {
+  struct Answer final : sql::RowSink {
+    Result<void> columns(std::span<const sql::ColumnInfo>) override { return {}; }
+    Result<void> row(std::span<const sql::ValueView> values) override {
+      is_on = std::get<int64_t>(values[0]) != 0;
+      return {};
+    }
+    bool is_on = false;
+  } answer;
+  return session.execute("PRAGMA unsealed_marks", {}, answer) && answer.is_on;
+}
+
 }  // namespace
 
 Reading Planner::reading_of(const sql::Schema& schema, std::string_view text, std::span<const uint32_t> parameter_types) {
@@ -148,7 +160,10 @@ SqlResult<std::shared_ptr<Statement>> Planner::read(Reading reading) {
   reading.identities = &stated;
   sql::LeniencyUses leniencies;
   reading.strictness = reading.strictness.collecting(leniencies);
-  auto made = read_statement(reading);
+  auto made = read_statement(reading, [&] {
+    return connection_.is_open() && !transaction_.has_failed() && !connection_->is_running() &&
+           takes_unsealed_marks(connection_.session());
+  });
   if (made) (*made)->leniencies = std::move(leniencies);
   if (made && !stated.empty()) (*made)->identities = std::move(stated);
   if (broken) return std::unexpected(*std::move(broken));

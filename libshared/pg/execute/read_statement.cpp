@@ -1,5 +1,7 @@
 #include "pg/execute/read_statement.hpp"
 
+#include <algorithm>
+
 #include "pg/define/exact_names.hpp"
 #include "pg/define/long_names.hpp"
 #include "pg/define/read_command.hpp"
@@ -10,6 +12,7 @@
 #include "pg/translate/query_reader.hpp"
 #include "pg/translate/temporary_names.hpp"
 #include "pg/type/values.hpp"
+#include "sql/schema_text/mark_seals.hpp"
 #include "sql/tsearch/missing_library.hpp"
 
 namespace ddb::pg {
@@ -33,18 +36,33 @@ SqlResult<std::shared_ptr<Statement>> statement_of_tree(const Node& root, const 
   return statement;
 }
 
+/// True if the screen has made a plain comment of a mark, which it does by a tab.
+bool has_lost_mark(std::string_view text, std::string_view screened) {
+  if (std::ranges::equal(text, screened, [](char was, char is) { return was == is || is != '\t'; })) return false;
+  const sql::StatementKind kind = sql::parse_statement(screened).head.kind;
+  return kind == sql::StatementKind::create || kind == sql::StatementKind::alter;
+}
+
 /// A command is read without comments, as above. A definition in SQLite's dialect keeps them. `refusal`: that of the grammar, if any.
-SqlResult<std::shared_ptr<Statement>> statement_in_dialect(Reading reading, const SqlError* refusal) {
+SqlResult<std::shared_ptr<Statement>> statement_in_dialect(Reading reading, const SqlError* refusal,
+                                                           const TakesUnsealedMarks& takes_marks) {
   const bool has_comments = may_have_comments(reading.text);
   const std::string blank = has_comments ? without_comments(reading.text) : std::string{reading.text};
   const std::string screened = has_comments ? with_screened_comments(reading.text) : blank;
+  const std::string_view given = reading.text;
   reading.text = blank;
   if (auto read = refusal != nullptr ? respelled_command(reading, *refusal) : nullptr; !read || *read) return read;
-  reading.text = screened;
-  if (auto read = refusal != nullptr ? definition_in_dialect(reading, *refusal) : nullptr; !read || *read) return read;
-  auto sql = in_sqlite(with_temporary_names(reading.text, reading));  // PRAGMA and its like
-  if (!sql) return std::unexpected(sql.error());
-  return Statement::of(reading.text, {.sql = *std::move(sql), .by_tree = false});
+  const bool has_unsealed = has_comments && has_lost_mark(given, screened);
+  const bool keeps_marks = has_unsealed && takes_marks && takes_marks();
+  reading.text = keeps_marks ? given : screened;
+  auto read = refusal != nullptr ? definition_in_dialect(reading, *refusal) : nullptr;
+  if (read && !*read) {
+    auto sql = in_sqlite(with_temporary_names(reading.text, reading));  // PRAGMA and its like
+    if (!sql) return std::unexpected(sql.error());
+    read = Statement::of(reading.text, {.sql = *std::move(sql), .by_tree = false});
+  }
+  if (read && has_unsealed && !keeps_marks) (*read)->warnings.emplace_back(sql::unsealed_mark_warning);
+  return read;
 }
 
 }  // namespace
@@ -55,7 +73,7 @@ SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, Sq
   return Statement::of(reading.text, *std::move(written));
 }
 
-SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading) try {
+SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading, const TakesUnsealedMarks& takes_marks) try {
   if (auto checked = check_utf8(reading.text); !checked) return std::unexpected(checked.error());
   auto tree = Tree::of(reading.text);
   // libpg_query refuses a comment within NOT IN, WITH TIME ZONE and other pairs of words for which it looks ahead.
@@ -65,14 +83,14 @@ SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading) try
   if (const auto text = *plain || !tree ? *plain : with_known_lengths(tree->root(), reading)) {
     Reading again = reading;
     again.text = *text;
-    return read_statement(again);
+    return read_statement(again, takes_marks);
   }
   if (auto exact = tree ? check_exact_names(tree->root(), reading) : SqlResult<void>{}; !exact)
     return std::unexpected(exact.error());
   if (is_query(reading.text) && !(tree && into_clause(tree->root()))) return query_statement(reading, std::move(tree));
   if (tree)
     if (auto read = statement_of_tree(tree->root(), reading); !read || *read) return read;
-  return statement_in_dialect(reading, tree ? nullptr : &tree.error());
+  return statement_in_dialect(reading, tree ? nullptr : &tree.error(), takes_marks);
 } catch (const sql::MissingLibrary& error) {  // for a collation or a literal
   return refuse(error.error());
 }

@@ -1,6 +1,7 @@
 // From the text of a statement to what a backend runs. The text is parsed once, and the kind of its root node tells who reads the tree.
 #pragma once
 
+#include <functional>
 #include <memory>
 
 #include "pg/define/statement.hpp"
@@ -8,8 +9,11 @@
 
 namespace ddb::pg {
 
+/// Tells whether the session's marks count without seals (sql/schema_text/mark_seals.hpp). Empty: they do not.
+using TakesUnsealedMarks = std::function<bool()>;
+
 /// 22021: the text is no UTF-8. Errors of the readers, with their place in the text.
-SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading);
+SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading, const TakesUnsealedMarks& takes_marks = {});
 /// Of a text that is_query(). `tree`: what Tree::of() has made of it.
 SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, SqlResult<Tree> tree);
 

@@ -12,6 +12,8 @@ namespace ddb::sql {
 
 namespace {
 
+constexpr std::string_view dump_pragma = "PRAGMA foreign_keys=OFF";
+
 /// The spaces and comments before a token, or behind the last one.
 struct CommentGap {
   std::string_view text;
@@ -97,28 +99,41 @@ std::string without_seals(std::string_view statement) {
 
 std::string with_plain_comments(std::string_view statement) { return with_edited_gaps(statement, make_gap_plain); }
 
+bool is_dump_pragma(std::string_view statement) {
+  const ParsedStatement s = parse_statement(statement);
+  return !s.tokens.empty() && s.cut(s.all()) == dump_pragma;
+}
+
+bool begins_unsealed_load(std::string_view statement, bool is_first) {
+  if (is_first && statement == "PRAGMA foreign_keys = OFF") return true;
+  return statement.contains(dump_pragma) && !statement.starts_with(mark_seal) && is_dump_pragma(statement);
+}
+
+std::string as_sealing_client(std::string_view statement) { return std::string{mark_seal}.append(statement); }
+
 CommentScreen::Definition CommentScreen::screen(std::string_view definition, bool in_transaction) {
   if (!in_transaction) head_ = DumpHead::none;
   const std::string plain = takes_unsealed_marks() ? std::string{definition} : with_plain_comments(definition);
   Definition screened{.text = without_seals(plain), .warning = ""};
-  if (plain != definition && !setting_)
-    screened.warning =
-        "a comment looks like one of ddb's marks, and has no effect: "
-        "if ddb 0.5.0 or earlier has printed this definition, run it after PRAGMA unsealed_marks = ON";
+  if (plain != definition && !setting_) screened.warning = unsealed_mark_warning;
   return screened;
 }
 
-/// A ROLLBACK keeps the head, because a program's library repeats a transaction from its BEGIN.
+/// A BEGIN directly after a ROLLBACK continues the dump, because a program's library repeats a transaction so. A SET does not
+/// interrupt the head, because a gateway sets the role when it resumes a session.
 void CommentScreen::follow(StatementKind kind, std::string_view statement) {
   if (kind != StatementKind::begin && kind != StatementKind::pragma) {
-    if (kind == StatementKind::commit || head_ == DumpHead::keys_off) head_ = DumpHead::none;
+    if (kind == StatementKind::commit || (head_ == DumpHead::keys_off && !parse_statement(statement).is(0, "SET")))
+      head_ = DumpHead::none;
+    else if (kind == StatementKind::rollback && parse_statement(statement).head.transaction.savepoint.empty())
+      head_ = DumpHead::keys_off;
     return;
   }
   const ParsedStatement s = parse_statement(statement);
   const std::string_view words = s.cut(s.all());
   if (kind == StatementKind::begin) {
     head_ = words == "BEGIN TRANSACTION" || words == "BEGIN IMMEDIATE" ? DumpHead::complete : DumpHead::none;
-  } else if (words == "PRAGMA foreign_keys=OFF") {
+  } else if (words == dump_pragma) {
     if (head_ == DumpHead::none) head_ = DumpHead::keys_off;
   } else if (const PragmaHead& pragma = s.head.pragma; pragma.name == "unsealed_marks" && pragma.assigns) {
     const auto is_value = [&](std::string_view word) { return equal_nocase(pragma.value, word); };

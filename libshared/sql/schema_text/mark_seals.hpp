@@ -10,10 +10,11 @@
 //
 // Stored texts have no seals, and to SQLite and release 0.5.0 a seal is one more comment. Only sessions of clients are screened
 // (Session::screen_comments()). The code that writes a definition for such a session seals it, as for any other reader. A PostgreSQL
-// client's statement is translated without its comments, and passes with_plain_comments() if it runs in SQLite's dialect.
+// client's statement is translated without its comments, sealed or not, and is screened by its reader if it runs in SQLite's dialect.
 //
 // Releases up to 0.5.0 printed no seals, and their text cannot be told from a client's. So unsealed marks still count in a transaction
-// that begins as a dump or a feed does, in an SQLite file, and after PRAGMA unsealed_marks = ON. Elsewhere the client gets a warning.
+// that begins as a dump or a feed does, in an SQLite file, in a load by their ddb-route, and after PRAGMA unsealed_marks = ON. Elsewhere
+// the result has a warning, which HTTP and SQLite's API cannot pass on.
 // The expiry rule needs no seal: its comment names ddb, and ddb-space(7) documents it.
 //
 // A seal prevents accidents, and is no secret. Whoever writes one can state any fact of an object that the role may define, even a false
@@ -29,6 +30,10 @@
 
 namespace ddb::sql {
 
+constexpr std::string_view unsealed_mark_warning =
+    "a comment looks like one of ddb's marks, and has no effect: "
+    "if ddb 0.5.0 or earlier has printed this definition, run it after PRAGMA unsealed_marks = ON";
+
 // These take one statement, and also change the literal of its SET DEFINITION.
 
 /// Puts a seal before each mark that has none.
@@ -37,6 +42,14 @@ std::string with_seals(std::string_view statement);
 std::string without_seals(std::string_view statement);
 /// Makes plain comments of the marks that have no seal. Offsets stay.
 std::string with_plain_comments(std::string_view statement);
+
+/// True if it is the first statement of a dump or a feed, in their spelling.
+bool is_dump_pragma(std::string_view statement);
+/// True if ddb-route of 0.5.0 or earlier sends this before definitions whose marks have no seals. With --batch it sends no BEGIN of a
+/// dump, and an import has none. `is_first`: the session has run no statement.
+bool begins_unsealed_load(std::string_view statement, bool is_first);
+/// Returns such a statement behind a seal, which tells a gateway that the client is a later one.
+std::string as_sealing_client(std::string_view statement);
 
 /// Follows the statements of one client, and decides which of its comments are marks.
 class CommentScreen {
@@ -52,7 +65,10 @@ class CommentScreen {
   void note(StatementKind kind, std::string_view statement) {
     if (kind == StatementKind::pragma || head_ != DumpHead::none) follow(kind, statement);
   }
-  bool takes_unsealed_marks() const { return setting_.value_or(head_ == DumpHead::complete); }
+  /// The end of a transaction ends a dump.
+  bool takes_unsealed_marks(bool in_transaction = true) const {
+    return setting_.value_or(in_transaction && head_ == DumpHead::complete);
+  }
 
  private:
   /// How much the client has sent of the statements with which dumps and feeds begin.

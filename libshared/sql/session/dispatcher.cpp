@@ -73,7 +73,7 @@ Executed Dispatcher::execute(Request request, Delivery& delivery) {
     catalog_.count_statement(*txn_.present_schema(), time, answer ? nullptr : &answer.error().error, request.sql);
   }
   if (answer) answer->rows = delivery.rows();
-  if (answer && is_screened()) screen_->note(answer->kind, request.sql);
+  if (answer && !stack_.is_running()) screen_.note(answer->kind, request.sql);
   return answer;
 }
 
@@ -167,7 +167,7 @@ Executed Dispatcher::dispatch_command(const ParsedStatement& s, const Request& r
 
 Executed Dispatcher::dispatch_definition(const ParsedStatement& s, std::span<const Parameter> parameters) {
   const auto [text, warning] = is_screened() && s.head.kind != StatementKind::drop
-                                   ? screen_->screen(s.text, block_.is_open())
+                                   ? screen_.screen(s.text, block_.is_open())
                                    : CommentScreen::Definition{.text = without_seals(s.text), .warning = ""};
   auto defined = text == s.text ? define(s, parameters) : define(parse_statement(text), parameters);
   if (defined && !warning.empty()) defined->warnings.push_back(warning);
@@ -184,6 +184,8 @@ Executed Dispatcher::define(const ParsedStatement& s, std::span<const Parameter>
 
 Executed Dispatcher::dispatch_pragma(const ParsedStatement& s, const Request& request, Delivery& delivery) {
   if (auto wrong = pragma_syntax_error(s)) return std::unexpected(*std::move(wrong));
+  if (s.head.pragma.name == "unsealed_marks" && !s.head.pragma.assigns)
+    return delivery.finish(one_value(s, int64_t{screen_.takes_unsealed_marks(block_.is_open())}));
   const bool repairs = s.head.pragma.name == "type_repair";
   if (!repairs && s.head.pragma.name != "type_check") return pragmas_.run(s, delivery, request.options);
   if (repairs && (block_.is_open() || stack_.is_running()))

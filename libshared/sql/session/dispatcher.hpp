@@ -37,7 +37,7 @@ class Dispatcher : private SessionContext {
   SqlResult<std::vector<ColumnInfo>> describe(const ParsedStatement& s, const ViewPaths* paths = nullptr);
   void rollback();
   /// As Session::screen_comments().
-  void screen_comments() { screen_.emplace(); }
+  void screen_comments() { screens_ = true; }
 
   ReadTime& time() { return time_; }
   TransactionBlock& block() { return block_; }
@@ -62,7 +62,7 @@ class Dispatcher : private SessionContext {
   Executed explain_route(const ParsedStatement& s, const RouteStatement& route, Request request, Delivery& delivery);
   Executed run_postponed(const ParsedStatement& s);
   /// The statements that functions and triggers run have been translated, and their marks are ddb's.
-  bool is_screened() const { return screen_ && !stack_.is_running(); }
+  bool is_screened() const { return screens_ && !stack_.is_running(); }
 
   // Each uses only those above it.
   ReadTime time_{*this};
@@ -79,7 +79,8 @@ class Dispatcher : private SessionContext {
   RightsPragmas rights_{*this, block_, access_, commands_};
   PragmaRunner pragmas_{*this, time_, block_, runner_, checker_, name_, rights_};
 
-  std::optional<CommentScreen> screen_;  // nullopt: ddb itself writes the statements
+  CommentScreen screen_;  // follows every session, because PostgreSQL's readers ask for its setting
+  bool screens_ = false;  // false: ddb itself writes the statements
   std::optional<SqlError> lost_;
   std::chrono::steady_clock::time_point yielded_at_{};
 };

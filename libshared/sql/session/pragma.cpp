@@ -7,6 +7,7 @@
 #include <cstdlib>
 
 #include "sql/parse/sql_error.hpp"
+#include "sql/schema_text/mark_seals.hpp"
 #include "sql/session/planner_commands.hpp"
 #include "sql/schema/stand_ins.hpp"
 
@@ -45,14 +46,6 @@ Result<void> collect(sqlite3* db, std::string_view sql, Outcome& outcome) {
   return rc == SQLITE_DONE ? Result<void>{} : std::unexpected(sqlite_error(db));
 }
 
-Outcome one_value(const ParsedStatement& s, int64_t value) {
-  Outcome outcome = outcome_of(s);
-  outcome.columns.push_back({s.head.pragma.name, ""});
-  outcome.rows.push_back({Value{value}});
-  outcome.result.rows = 1;
-  return outcome;
-}
-
 SqlResult<Outcome> switch_setting(const ParsedStatement& s, bool& setting, bool may_change) {
   if (!s.head.pragma.assigns) return one_value(s, int64_t{setting});
   if (may_change) setting = is_true(s.head.pragma.value);
@@ -67,6 +60,20 @@ void leave_out(const std::set<std::string>& hidden, const PragmaHead& pragma, Ou
 }
 
 }  // namespace
+
+Outcome one_value(const ParsedStatement& s, int64_t value) {
+  Outcome outcome = outcome_of(s);
+  outcome.columns.push_back({s.head.pragma.name, ""});
+  outcome.rows.push_back({Value{value}});
+  outcome.result.rows = 1;
+  return outcome;
+}
+
+void seal_default(std::string_view pragma, std::vector<Value>& row) {
+  constexpr size_t dflt_value = 4;
+  if (pragma != "table_info" && pragma != "table_xinfo") return;
+  if (auto* const text = std::get_if<std::string>(&row[dflt_value])) *text = with_seals(*text);
+}
 
 bool is_answered_by_sqlite(const PragmaHead& pragma) {
   return std::ranges::count(of_schema, pragma.name) > 0 || std::ranges::count(of_connection, pragma.name) > 0;
@@ -123,6 +130,8 @@ SqlResult<Outcome> run_pragma(const ParsedStatement& s, Executor& executor, bool
   if (about_schema && !temporary) {
     auto outcome = run_on_shadow(s, executor);
     if (const auto hidden = executor.privileges().hidden(); outcome && hidden) leave_out(*hidden, s.head.pragma, *outcome);
+    if (outcome)
+      for (auto& row : outcome->rows) seal_default(name, row);
     return outcome;
   }
   Outcome outcome = outcome_of(s);
@@ -130,6 +139,7 @@ SqlResult<Outcome> run_pragma(const ParsedStatement& s, Executor& executor, bool
   if (auto ran = collect(executor.workspace().db(), s.text, outcome); !ran) {
     return std::unexpected(to_sql_error(ran.error()));
   }
+  for (auto& row : outcome.rows) seal_default(name, row);
   if (name == "module_list") {
     const auto hidden = executor.privileges().hidden();
     std::erase_if(outcome.rows, [&](const auto& row) { return !shows_module(hidden.get(), row.front()); });

@@ -15,6 +15,11 @@ SqlResult<Outcome> run_pragma(const ParsedStatement& s, Executor& executor, bool
 /// Whether run_pragma() has SQLite answer it, on the shadow or on the session's connection.
 bool is_answered_by_sqlite(const PragmaHead& pragma);
 
+/// The answer of a PRAGMA that shows one number.
+Outcome one_value(const ParsedStatement& s, int64_t value);
+/// Seals the marks in a row of table_info or table_xinfo, because programs rebuild tables from it.
+void seal_default(std::string_view pragma, std::vector<Value>& row);
+
 /// Runs any statement that reads the schema alone (PRAGMA table_info) on the shadow.
 SqlResult<Outcome> run_on_shadow(const ParsedStatement& s, Executor& executor);
 

@@ -44,8 +44,8 @@ Columns report_columns(const std::string& name) {
 
 /// Without a value, each returns its present one under its own name.
 constexpr std::string_view shown_settings[] = {
-    "as_of_system_time", "batches", "defer_foreign_keys", "disabled_mechanisms",  "foreign_keys", "migration",
-    "query_only",        "seen",    "size_limit",         "transaction_isolation"};
+    "as_of_system_time", "batches", "defer_foreign_keys", "disabled_mechanisms",   "foreign_keys",  "migration",
+    "query_only",        "seen",    "size_limit",         "transaction_isolation", "unsealed_marks"};
 
 }  // namespace
 

@@ -61,7 +61,7 @@ Result<ListRows> read_rows(sqlite3* shadow, const std::string& sql) {
 /// Kept for as long as the schema stays: a join asks once per row.
 class PragmaRows {
  public:
-  PragmaRows(Executor& executor, const PragmaTable& table) : executor_{executor}, sql_{query_of(table)} {}
+  PragmaRows(Executor& executor, const PragmaTable& table) : executor_{executor}, name_{table.name}, sql_{query_of(table)} {}
 
   Result<std::shared_ptr<const ListRows>> operator()() {
     const auto schema = executor_.transaction().present_schema();
@@ -75,6 +75,7 @@ class PragmaRows {
       }
       if (!rows) return std::unexpected(rows.error());
       if (hidden) std::erase_if(*rows, [&](const auto& row) { return is_among(*hidden, row.back()); });
+      for (auto& row : *rows) seal_default(name_, row);
       rows_ = list_of(*std::move(rows));
       return {};
     });
@@ -86,6 +87,7 @@ class PragmaRows {
 
  private:
   Executor& executor_;
+  std::string_view name_;
   std::string sql_;
   std::shared_ptr<const Schema> schema_;
   std::shared_ptr<const std::set<std::string>> hidden_;

@@ -292,15 +292,39 @@ TEST_CASE("comments: marks return with their seals, and without them in a dump, 
   CHECK(keeps_all({"PRAGMA unsealed_marks = ON"}, unsealed));
   CHECK(keeps_all({keys_off, "\nBEGIN TRANSACTION;"}, unsealed));
   CHECK(keeps_all({keys_off, "BEGIN TRANSACTION;", "ROLLBACK", "BEGIN TRANSACTION;"}, unsealed));
+  CHECK(keeps_all({keys_off, "BEGIN TRANSACTION;", "SAVEPOINT s", "ROLLBACK TO s"}, unsealed));
   CHECK(keeps_all({"-- resolved\n" + keys_off, "PRAGMA ignore_check_constraints=ON;", "BEGIN IMMEDIATE;"}, unsealed));
 
   CHECK(loaded({}, unsealed).warnings == unsealed.size());
   for (const Texts& head :
        {Texts{keys_off}, Texts{"BEGIN TRANSACTION"}, Texts{keys_off, "BEGIN"}, Texts{keys_off, "SELECT 1", "BEGIN TRANSACTION"},
         Texts{keys_off, "BEGIN TRANSACTION", "ROLLBACK"}, Texts{keys_off, "BEGIN TRANSACTION", "COMMIT", "BEGIN TRANSACTION"},
+        Texts{keys_off, "BEGIN TRANSACTION", "ROLLBACK", "SELECT 1", "BEGIN IMMEDIATE"},
+        Texts{keys_off, "BEGIN TRANSACTION", "ROLLBACK", "SAVEPOINT s"},
         Texts{"PRAGMA unsealed_marks = OFF", keys_off, "BEGIN TRANSACTION"},
         Texts{"PRAGMA unsealed_marks = ON", "PRAGMA unsealed_marks = auto"}})
     CHECK(loaded(head, {"CREATE TABLE t (/* pg types */ a)"}).texts == Texts{"CREATE TABLE t (/*\tpg types */ a)"});
+}
+
+TEST_CASE("comments: a session that is screened after its PRAGMA, as a resumed one is, knows the head of a dump") {
+  test::MemoryGateway memory;
+  const auto session = memory.session();
+  REQUIRE(session->execute("PRAGMA foreign_keys=OFF"));
+  session->screen_comments();
+  REQUIRE(session->execute("BEGIN TRANSACTION"));
+  REQUIRE(session->execute("CREATE TABLE t (/* pg types */ a)"));
+  CHECK(shown_texts(*session) == Texts{"CREATE TABLE t (/*ddb*//* pg types */ a)"});
+}
+
+TEST_CASE("comments: only an earlier shell begins a load without seals") {
+  for (const std::string_view first :
+       {"PRAGMA foreign_keys = OFF", "PRAGMA foreign_keys=OFF;", "-- a\nPRAGMA foreign_keys=OFF;"}) {
+    CHECK(sql::begins_unsealed_load(first, true));
+    CHECK(!sql::begins_unsealed_load(sql::as_sealing_client(first), true));
+  }
+  CHECK(sql::begins_unsealed_load("PRAGMA foreign_keys=OFF;", false));
+  CHECK(!sql::begins_unsealed_load("PRAGMA foreign_keys = OFF", false));
+  CHECK(!sql::begins_unsealed_load("SELECT 'PRAGMA foreign_keys=OFF'", true));
 }
 
 TEST_CASE("comments: none makes a query obey the policies for UPDATE") {
