@@ -109,7 +109,7 @@ is_noticed() {
 search='(\.|->)(contains|r?find|starts_with|ends_with)\('
 # sql/schema_text is the parser of stored definitions, and has the module for the old ones. statement_shape is a lexer for both
 # dialects, which makes the fingerprints of the statistics.
-parsers='(sql/parse|pg/parse|sql/schema_text)/|gateway/statement_shape'
+parsers='(sql/parse|sql/rewrite|pg/parse|sql/schema_text)/|sql/bind/(sources|relation_names|effects|database_names|upsert|comparison_traits)[.]|gateway/statement_shape'
 
 # A search in anything for a piece of SQL, or a search for anything but one character in what is named as SQL.
 searches_in_sql() {

@@ -19,7 +19,7 @@ git -C "$top" cat-file -e "$release^{commit}" 2>/dev/null || test_skip_all 'no h
 command -v clang-format-19 >/dev/null || test_skip_all 'no clang-format 19: versions lay code out differently'
 
 test_expect_success 'new files are formatted' '
-	git -C "$top" diff --find-renames=30% --diff-filter=A --name-only "$release" -- "scripts/*.c" "*.cpp" "*.hpp" $older >new &&
+	git -C "$top" diff --find-renames=30% -l0 --diff-filter=A --name-only "$release" -- "scripts/*.c" "*.cpp" "*.hpp" $older >new &&
 	(cd "$top" && xargs --no-run-if-empty clang-format-19 --dry-run --Werror) <new
 '
 

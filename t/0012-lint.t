@@ -21,7 +21,7 @@ git -C "$top" cat-file -e "$last^{commit}" 2>/dev/null || test_skip_all 'no hist
 clang_tidy=$(command -v clang-tidy-22) || test_skip_all 'no clang-tidy 22, which can read the library of GCC 16'
 
 # shellcheck disable=SC2086 # a list
-git -C "$top" diff --find-renames=30% --diff-filter=A --name-only "$first" -- 'scripts/*.c' '*.cpp' '*.hpp' $older | sort >new
+git -C "$top" diff --find-renames=30% -l0 --diff-filter=A --name-only "$first" -- 'scripts/*.c' '*.cpp' '*.hpp' $older | sort >new
 if [ "${DDB_LINT-}" != all ]; then
 	git -C "$top" diff --name-only "$last" -- 'scripts/*.c' '*.cpp' '*.hpp' | sort | comm -12 new - >changed
 	mv changed new

@@ -11,7 +11,7 @@
 #include "cli/literal.hpp"
 #include "cli/text.hpp"
 #include "codec/json.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema_text/mark_seals.hpp"

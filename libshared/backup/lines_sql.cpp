@@ -9,8 +9,8 @@
 #include "backup/times.hpp"
 #include "shell/dump.hpp"
 #include "shell/portable_table.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema_text/mark_seals.hpp"
 

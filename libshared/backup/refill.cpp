@@ -13,7 +13,7 @@
 
 #include "codec/group_key.hpp"
 #include "sql/numbering/sequence.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/row_decoder.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/foreign_key.hpp"

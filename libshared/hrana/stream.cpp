@@ -11,9 +11,9 @@
 #include "base/crash_context.hpp"
 #include "sql/execute/prefetcher.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::hrana {
 

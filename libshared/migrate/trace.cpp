@@ -8,8 +8,8 @@
 
 #include "sql/change/add_primary_key.hpp"
 #include "sql/parse/group_request.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_versions.hpp"

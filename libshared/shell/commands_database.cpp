@@ -13,8 +13,8 @@
 #include "shell/file_input.hpp"
 #include "shell/import.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::shell {
 

@@ -7,8 +7,8 @@
 #include <memory>
 
 #include "sql/parse/head.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/sqlite_error.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/key_order_text.hpp"
 #include "sql/schema_text/sqlite_features.hpp"
 

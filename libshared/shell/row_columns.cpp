@@ -1,7 +1,7 @@
 #include "shell/row_columns.hpp"
 
 #include "cli/record.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::shell {
 

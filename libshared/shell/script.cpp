@@ -12,8 +12,8 @@
 #include "shell/remedy.hpp"
 #include "shell/rows.hpp"
 #include "sql/parse/lexer.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::shell {
 

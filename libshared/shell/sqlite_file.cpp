@@ -9,8 +9,8 @@
 #include <array>
 
 #include "shell/temporary_file.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/program_collations.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema_text/mark_seals.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "sql/parse/sources.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/session/dispatcher.hpp"
 #include "sql/session/fragment_query.hpp"

@@ -4,10 +4,10 @@
 #include <set>
 #include <utility>
 
-#include "sql/parse/database_names.hpp"
-#include "sql/parse/rewriter.hpp"
-#include "sql/parse/sources.hpp"
+#include "sql/bind/database_names.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sqlite/call.hpp"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sqlite/calls.hpp"
 #include "sqlite/prepare.hpp"

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <set>
 
-#include "sql/parse/database_names.hpp"
+#include "sql/bind/database_names.hpp"
+#include "sql/bind/relation_names.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/parse/node_search.hpp"
-#include "sql/parse/relation_names.hpp"
-#include "sql/parse/rewriter.hpp"
-#include "sql/parse/sources.hpp"
 #include "sql/parse/text_definition.hpp"
 #include "sql/read/virtual_table.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/query.hpp"
 #include "sqlite/calls.hpp"
 #include "sqlite/connection.hpp"

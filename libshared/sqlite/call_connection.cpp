@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "sql/parse/sources.hpp"
+#include "sql/bind/sources.hpp"
 #include "sqlite/call.hpp"
 #include "sqlite/connection.hpp"
 

@@ -1,5 +1,5 @@
 // What a prepared statement is, and what it returns: for SQLite it is the SELECT that stands for it.
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sqlite/call.hpp"
 #include "sqlite/connection.hpp"
 #include "sqlite/endless_queries.hpp"

@@ -1,8 +1,8 @@
 #include "sqlite/dumped_tables.hpp"
 
 #include "shell/dumped_text.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sqlite/connection.hpp"
 #include "sqlite/schema_edits.hpp"
 

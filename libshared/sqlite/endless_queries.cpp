@@ -4,9 +4,9 @@
 #include <array>
 #include <vector>
 
+#include "sql/bind/sources.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/node_search.hpp"
-#include "sql/parse/sources.hpp"
 #include "sql/parse/syntax_tree.hpp"
 
 namespace ddb::sqlite {

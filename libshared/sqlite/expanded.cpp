@@ -3,8 +3,8 @@
 #include <vector>
 
 #include "sql/parse/head.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::sqlite {
 

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "sql/parse/database_names.hpp"
-#include "sql/parse/rewriter.hpp"
-#include "sql/parse/sources.hpp"
+#include "sql/bind/database_names.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sqlite/connection.hpp"
 #include "sqlite/query_rows.hpp"
 #include "sqlite/reentrancy_guard.hpp"

@@ -1,12 +1,12 @@
 #include "sqlite/module_statements.hpp"
 
 #include "shell/sqlite_file.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/condition/volatile_calls.hpp"
-#include "sql/parse/rewriter.hpp"
-#include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/text_definition.hpp"
 #include "sql/read/virtual_table.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/mark_seals.hpp"
 #include "sqlite/query_rows.hpp"
 

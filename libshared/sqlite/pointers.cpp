@@ -5,7 +5,7 @@
 #include <cstdlib>
 
 #include "sql/parse/head.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sqlite/calls.hpp"
 
 namespace ddb::sqlite {

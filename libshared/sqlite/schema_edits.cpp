@@ -4,12 +4,12 @@
 #include <map>
 #include <set>
 
-#include "sql/parse/relation_names.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/bind/relation_names.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/parse/text_definition.hpp"
 #include "sql/read/virtual_table.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/legacy_alter.hpp"

@@ -3,5 +3,5 @@
 #include "pg/catalog/environment.hpp"
 #include "pg/define/command.hpp"
 #include "pg/type/values.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/session.hpp"

@@ -3,7 +3,7 @@
 #include "codec/row.hpp"
 #include "sql/catalog/catalog.hpp"
 #include "sql/catalog/databases.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/counterpart.hpp"
 #include "sql/row/spans.hpp"
 #include "sql/row/write_buffer.hpp"

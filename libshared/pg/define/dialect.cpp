@@ -22,7 +22,7 @@
 #include "pg/type/namespaces.hpp"
 #include "pg/type/values.hpp"
 #include "sql/change/add_primary_key.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg::define {

@@ -11,7 +11,7 @@
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/utf8.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/table_descriptor.hpp"

@@ -14,7 +14,7 @@
 #include "pg/type/defaults.hpp"
 #include "pg/type/types.hpp"
 #include "sql/numbering/sequence.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/identities.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"

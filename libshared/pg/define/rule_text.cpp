@@ -10,8 +10,8 @@
 #include "pg/translate/qualified_names.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/same_steps.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg::define {

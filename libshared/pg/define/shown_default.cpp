@@ -6,10 +6,10 @@
 #include "pg/query/bind/relation_columns.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/numbering/sequence.hpp"
-#include "sql/parse/rewriter.hpp"
-#include "sql/parse/sources.hpp"
 #include "sql/parse/written_names.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/default_text.hpp"
 

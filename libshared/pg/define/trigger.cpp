@@ -15,8 +15,8 @@
 #include "pg/query/tree/walk.hpp"
 #include "pg/translate/temporary_names.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/partition_tree.hpp"
 #include "sql/write/routines.hpp"
 

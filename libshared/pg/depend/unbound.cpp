@@ -9,8 +9,8 @@
 #include "pg/translate/binding.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/numbering/sequence.hpp"
-#include "sql/parse/sources.hpp"
 #include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg::depend {

@@ -12,7 +12,7 @@
 #include "pg/execute/row_calls.hpp"
 #include "pg/execute/statement_traits.hpp"
 #include "pg/parse/parameters.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/session/outdated_statement.hpp"
 
 namespace ddb::pg {

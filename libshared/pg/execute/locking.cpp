@@ -9,7 +9,7 @@
 #include "pg/type/namespaces.hpp"
 #include "pg/type/system_relations.hpp"
 #include "sql/access/rights.hpp"
-#include "sql/parse/effects.hpp"
+#include "sql/bind/effects.hpp"
 
 namespace ddb::pg {
 

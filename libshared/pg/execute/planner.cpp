@@ -12,10 +12,10 @@
 #include "pg/execute/unpopulated.hpp"
 #include "pg/parse/parameters.hpp"
 #include "pg/parse/scan.hpp"
-#include "sql/parse/effects.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/bind/effects.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/read/as_of.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/session/outdated_statement.hpp"
 
 namespace ddb::pg {

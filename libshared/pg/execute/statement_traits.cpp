@@ -3,7 +3,7 @@
 #include "sql/numbering/database_numbers.hpp"
 #include "sql/parse/access_statement.hpp"
 #include "sql/parse/group_request.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg {
 

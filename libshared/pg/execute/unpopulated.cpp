@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "sql/parse/sources.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "pg/parse/scan.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/mark_seals.hpp"
 
 namespace ddb::pg {

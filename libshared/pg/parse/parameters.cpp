@@ -4,7 +4,7 @@
 #include <charconv>
 
 #include "pg/parse/scan.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg {
 

@@ -8,8 +8,8 @@
 #include "pg/parse/source_text.hpp"
 #include "pg/parse/tree.hpp"
 #include "pg/type/error.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg {
 

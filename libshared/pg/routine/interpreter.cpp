@@ -18,7 +18,7 @@
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
 #include "sql/execute/restore.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/row/spill_queue.hpp"
 #include "sql/schema/schema_part.hpp"

@@ -11,8 +11,8 @@
 #include "pg/translate/qualified_names.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/list_text.hpp"
-#include "sql/parse/rewriter.hpp"
-#include "sql/parse/sources.hpp"
+#include "sql/bind/sources.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg::routines {
 

@@ -13,8 +13,8 @@
 #include "pg/define/partition_table.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema_memo.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg {
 

@@ -22,8 +22,8 @@
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/values.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/numbering/sequence.hpp"
-#include "sql/parse/sources.hpp"
 #include "sql/parse/syntax_tree.hpp"
 
 namespace ddb::pg {

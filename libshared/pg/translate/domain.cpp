@@ -2,7 +2,7 @@
 
 #include "pg/parse/source_text.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::pg {

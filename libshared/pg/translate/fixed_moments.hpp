@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "pg/translate/reading.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg {
 

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "pg/translate/printing.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg {
 

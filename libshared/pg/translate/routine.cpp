@@ -22,10 +22,10 @@
 #include "pg/type/types.hpp"
 #include "sql/access/rights.hpp"
 #include "sql/access/scopes.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/rewriter.hpp"
-#include "sql/parse/sources.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 

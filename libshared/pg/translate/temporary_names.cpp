@@ -7,11 +7,11 @@
 #include "pg/parse/scan.hpp"
 #include "pg/type/name_resolver.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/bind/relation_names.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/relation_names.hpp"
-#include "sql/parse/rewriter.hpp"
-#include "sql/parse/sources.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg {
 

@@ -7,7 +7,7 @@
 #include "pg/type/values.hpp"
 #include "pg/type/zone.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {

@@ -10,22 +10,22 @@
 #include <utility>
 
 #include "sql/access/hidden_objects.hpp"
-#include "sql/access/owners.hpp"
 #include "sql/access/joined_reads.hpp"
+#include "sql/access/owners.hpp"
 #include "sql/access/policies.hpp"
 #include "sql/access/replacements.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/access/stand_in_tables.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/constraint/foreign_key_index.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/leniency.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/possible_names.hpp"
-#include "sql/parse/rewriter.hpp"
-#include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/parse/text_definition.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/prepare_hook.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_versions.hpp"
@@ -41,9 +41,9 @@ namespace ddb::sql {
 
 namespace {
 
-constexpr int nesting_max = 32;                 // of views and triggers that use each other
-constexpr int helpings_max = 64;                // placeholders for missing functions and the like, per statement
-constexpr size_t declared_max = 256;            // tables and views; beyond it, the next check begins with none
+constexpr int nesting_max = 32;       // of views and triggers that use each other
+constexpr int helpings_max = 64;      // placeholders for missing functions and the like, per statement
+constexpr size_t declared_max = 256;  // tables and views; beyond it, the next check begins with none
 
 void nothing(sqlite3_context*, int, sqlite3_value**) {}
 void nothing_yet(sqlite3_context*) {}
@@ -134,7 +134,7 @@ struct Authorizer::Impl final : Examiner {
   std::vector<Head> own_steps;           // the statements of its temporary triggers
   std::set<Touch> touched;
   std::set<std::string> contexts;  // the triggers and views within which these accesses are
-  bool of_trigger_alone = false;  // record only accesses by triggers
+  bool of_trigger_alone = false;   // record only accesses by triggers
   // State of the statement being checked.
   std::shared_ptr<const Access> grants;
   const Access* all_roles = nullptr;

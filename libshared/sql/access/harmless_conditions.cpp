@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "sql/parse/lexer.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::sql {
 

@@ -1,8 +1,8 @@
 #include "sql/access/joined_reads.hpp"
 
 #include "sql/bind/joined_columns.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/parse/node_search.hpp"
-#include "sql/parse/sources.hpp"
 
 namespace ddb::sql {
 

@@ -11,13 +11,13 @@
 #include "sql/access/harmless_conditions.hpp"
 #include "sql/access/policy_roles.hpp"
 #include "sql/access/rowid_uses.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/parse/assignments.hpp"
 #include "sql/parse/lexer.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema_memo.hpp"
-#include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema_text/partition_tree.hpp"
 #include "sql/schema_text/row_security.hpp"
@@ -360,7 +360,8 @@ class Securer {
     const ParsedStatement whole = parse_statement(query.sql);
     if (sources_of(whole).size() != 1 || !examiner_.add_stand_in(stand_in, table.name)) return nullptr;
     const auto touched = examiner_.touched_by(whole);
-    if (!touched || !std::ranges::all_of(*touched, [&](const Touch& touch) { return same_name(touch.object, stand_in); })) return nullptr;
+    if (!touched || !std::ranges::all_of(*touched, [&](const Touch& touch) { return same_name(touch.object, stand_in); }))
+      return nullptr;
     const ParsedStatement s = parse_statement(std::string_view{query.sql}.substr(query.head.size()));
     return s.tree().root() == nullptr ? nullptr : std::make_shared<const ConditionTemplate>(s, read.alias);
   }

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/text_definition.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {

@@ -5,9 +5,9 @@
 #include <set>
 #include <string>
 
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::sql {
 

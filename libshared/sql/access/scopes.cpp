@@ -5,10 +5,10 @@
 #include <algorithm>
 
 #include "sql/access/hidden_objects.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/function_traits.hpp"
-#include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/object_descriptor.hpp"

@@ -6,8 +6,8 @@
 #include <span>
 
 #include "sql/bind/resolver.hpp"
+#include "sql/parse/internal_names.hpp"
 #include "sql/parse/node_search.hpp"
-#include "sql/parse/rewriter.hpp"
 
 namespace ddb::sql {
 

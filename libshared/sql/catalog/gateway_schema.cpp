@@ -11,7 +11,7 @@
 #include "sql/catalog/schema_copy.hpp"
 #include "sql/catalog/schema_level.hpp"
 #include "sql/catalog/stored_access.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/attempts.hpp"
 #include "sql/schema/rowid_layout.hpp"
 #include "sql/schema/schema_merge.hpp"

@@ -4,13 +4,13 @@
 #include <set>
 
 #include "sql/bind/comparison_traits.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/change/add_primary_key.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/rewriter.hpp"
-#include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/changed_types.hpp"

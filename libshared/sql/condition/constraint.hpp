@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "sql/parse/schema.hpp"
-#include "sql/parse/sqlite_bugs.hpp"
+#include "sql/rewrite/sqlite_bugs.hpp"
 
 struct sqlite3_index_info;
 

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "sql/parse/head.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::sql {
 

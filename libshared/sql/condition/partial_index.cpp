@@ -7,9 +7,9 @@
 #include <string>
 #include <utility>
 
-#include "sql/parse/rewriter.hpp"
+#include "sql/bind/table_query.hpp"
 #include "sql/parse/syntax_tree.hpp"
-#include "sql/parse/table_query.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
 

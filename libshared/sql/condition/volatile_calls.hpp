@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "sql/condition/comparison.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 struct sqlite3;
 

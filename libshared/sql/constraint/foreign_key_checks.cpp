@@ -10,8 +10,8 @@
 
 #include "base/rule.hpp"
 #include "codec/row.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/collation_versions.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/sqlite_values.hpp"

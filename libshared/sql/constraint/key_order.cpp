@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <set>
 
+#include "sql/bind/sources.hpp"
 #include "sql/parse/lexer.hpp"
-#include "sql/parse/sources.hpp"
 
 namespace ddb::sql {
 

@@ -4,7 +4,7 @@
 #include <span>
 
 #include "base/assert.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/module.hpp"
 #include "sql/row/sqlite_values.hpp"
 

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/bind/effects.hpp"
+#include "sql/bind/table_query.hpp"
 #include "sql/condition/volatile_calls.hpp"
-#include "sql/parse/effects.hpp"
-#include "sql/parse/rewriter.hpp"
-#include "sql/parse/table_query.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/collation_versions.hpp"
 #include "sql/row/one_row_table.hpp"
 #include "sql/row/sqlite_versions.hpp"

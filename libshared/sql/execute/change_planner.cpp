@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/bind/effects.hpp"
+#include "sql/bind/sources.hpp"
+#include "sql/bind/upsert.hpp"
 #include "sql/condition/token_conditions.hpp"
 #include "sql/condition/volatile_calls.hpp"
 #include "sql/parse/assignments.hpp"
-#include "sql/parse/effects.hpp"
-#include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/statement.hpp"
-#include "sql/parse/upsert.hpp"
 #include "sql/schema_text/firing_triggers.hpp"
 #include "sql/schema_text/partition_tree.hpp"
 #include "sql/schema_text/table_descriptor.hpp"

@@ -6,10 +6,10 @@
 #include <map>
 #include <utility>
 
+#include "sql/bind/table_query.hpp"
 #include "sql/constraint/foreign_key_index.hpp"
 #include "sql/parse/function_traits.hpp"
-#include "sql/parse/rewriter.hpp"
-#include "sql/parse/table_query.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/write/plain_stage.hpp"
 

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
+#include "sql/bind/sources.hpp"
 #include "sql/execute/change_planner.hpp"
 #include "sql/execute/select_planner.hpp"
-#include "sql/parse/decimal_results.hpp"
-#include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/rewrite/decimal_results.hpp"
 #include "sql/schema_text/typed_table.hpp"
 #include "sql/write/typed_values.hpp"
 

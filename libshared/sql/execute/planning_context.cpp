@@ -5,18 +5,18 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/bind/effects.hpp"
+#include "sql/bind/relation_names.hpp"
 #include "sql/condition/token_conditions.hpp"
 #include "sql/condition/volatile_calls.hpp"
-#include "sql/parse/decimal_results.hpp"
-#include "sql/parse/effects.hpp"
-#include "sql/parse/explicit_collations.hpp"
-#include "sql/parse/relation_names.hpp"
-#include "sql/parse/row_lists.hpp"
 #include "sql/parse/sql_error.hpp"
-#include "sql/parse/sqlite_bugs.hpp"
 #include "sql/parse/sqlite_error.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/read/long_conditions.hpp"
+#include "sql/rewrite/decimal_results.hpp"
+#include "sql/rewrite/explicit_collations.hpp"
+#include "sql/rewrite/row_lists.hpp"
+#include "sql/rewrite/sqlite_bugs.hpp"
 #include "sql/schema_text/typed_table.hpp"
 #include "sql/write/typed_values.hpp"
 

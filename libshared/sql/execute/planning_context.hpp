@@ -5,8 +5,8 @@
 
 #include "sql/execute/plan.hpp"
 #include "sql/execute/session_options.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/write/stage.hpp"
 #include "sql/write/temporary.hpp"
 

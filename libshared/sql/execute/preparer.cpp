@@ -6,7 +6,7 @@
 
 #include "base/cause.hpp"
 #include "sql/access/policies.hpp"
-#include "sql/parse/sources.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/schema_text/view_path.hpp"
 
 namespace ddb::sql {

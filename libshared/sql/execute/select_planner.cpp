@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "sql/parse/sources.hpp"
+#include "sql/bind/sources.hpp"
 
 namespace ddb::sql {
 

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "base/assert.hpp"
-#include "sql/parse/counter_changes.hpp"
 #include "sql/parse/sqlite_error.hpp"
+#include "sql/rewrite/counter_changes.hpp"
 
 namespace ddb::sql {
 

@@ -70,7 +70,7 @@ struct SessionOptions {
   std::function<bool()> in_read_only_transaction = {};
   /// Returns the protocol's own setting, which decides while PRAGMA batches is auto.
   std::function<BatchMode()> batch_mode = {};
-  /// Statements say themselves how decimal numbers compare; else see parse/decimal_results.hpp.
+  /// Statements say themselves how decimal numbers compare; else see rewrite/decimal_results.hpp.
   bool tells_decimals = false;
   /// Statements convert the values that they store themselves; else see write/typed_values.hpp.
   bool converts_values = false;

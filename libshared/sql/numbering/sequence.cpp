@@ -6,9 +6,9 @@
 #include <cstdlib>
 
 #include "sql/parse/leniency.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/alter_statement.hpp"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::sql::optimize {
 

@@ -7,8 +7,8 @@
 #include <cmath>
 
 #include "sql/parse/node_search.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/read/selectivity.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::sql::optimize {
 

@@ -48,7 +48,7 @@ class ConditionFolder {
     bool changed = false;
     build::Subtrees kept;
     for (const SyntaxNode* const operand : node.operands(node.kind)) {
-      const bool is_guard = neutral && rewrite_.text(operand) == "1";  // of parse/explicit_collations.hpp
+      const bool is_guard = neutral && rewrite_.text(operand) == "1";  // of rewrite/explicit_collations.hpp
       const auto folded = is_guard ? std::nullopt : fold(*operand);
       const bool* const holds = folded ? std::get_if<bool>(&*folded) : nullptr;
       changed |= folded.has_value();

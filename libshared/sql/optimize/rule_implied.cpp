@@ -42,7 +42,7 @@ build::Subtrees range_of_pattern(Rewrite& rewrite, const Block& block, const Syn
 /// (a, b) IN ((1, 2), (3, 4)) implies a IN (1, 3) and b IN (2, 4).
 build::Subtrees lists_of_rows(Rewrite& rewrite, const Block& block, const SyntaxNode& term) {
   const ParsedStatement& s = rewrite.s;
-  const bool is_hidden = term.is(NodeKind::unary) && s.symbol(term.token, "+");  // parse/row_lists.hpp
+  const bool is_hidden = term.is(NodeKind::unary) && s.symbol(term.token, "+");  // rewrite/row_lists.hpp
   const auto comparison = Comparison::of(s, is_hidden ? term[0].unwrapped() : term);
   if (!comparison || comparison->op != ConstraintOp::in || !comparison->left->is(NodeKind::row)) return {};
   const SyntaxNode &columns = *comparison->left, &list = *comparison->right;
@@ -104,7 +104,7 @@ build::Subtrees terms_of_table(Rewrite& rewrite, const Source& table, const std:
       if (rewrite.stored.only_table(*table.block, term) == &table) all.push_back(rewrite.subtree(term));
     if (all.empty()) return {};
     if (std::ranges::any_of(arm, [&](const SyntaxNode* term) { return has_node(rewrite.s, term, NodeKind::collate); }))
-      all.push_back(build::integer(1));  // parse/explicit_collations.hpp
+      all.push_back(build::integer(1));  // rewrite/explicit_collations.hpp
     any.push_back(build::all_of(std::move(all)));
   }
   return {build::any_of(std::move(any))};

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "sql/parse/hidden_names.hpp"
+#include "sql/parse/internal_names.hpp"
 #include "sql/parse/lexer.hpp"
-#include "sql/parse/rewriter.hpp"
 
 namespace ddb::sql {
 

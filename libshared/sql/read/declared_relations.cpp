@@ -6,10 +6,10 @@
 
 #include "base/assert.hpp"
 #include "sql/parse/possible_names.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/read/text_table.hpp"
 #include "sql/read/view_definition.hpp"
 #include "sql/read/virtual_table.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_versions.hpp"

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "sql/parse/head.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::sql {
 

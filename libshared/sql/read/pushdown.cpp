@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
+#include "sql/bind/table_query.hpp"
 #include "sql/parse/node_search.hpp"
-#include "sql/parse/rewriter.hpp"
-#include "sql/parse/table_query.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/rows.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/unrefused_memory.hpp"

@@ -4,9 +4,9 @@
 #include <cmath>
 #include <utility>
 
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/read/as_of.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/spans.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/text/candidates.hpp"

@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "sql/parse/hidden_names.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/sqlite_error.hpp"
 #include "sql/read/row_checks.hpp"
 #include "sql/read/text_cursor.hpp"
 #include "sql/read/volatile_constraints.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::sql {
 

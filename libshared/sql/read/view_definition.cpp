@@ -1,9 +1,9 @@
 #include "sql/read/view_definition.hpp"
 
 #include "sql/condition/volatile_calls.hpp"
-#include "sql/parse/explicit_collations.hpp"
-#include "sql/parse/row_lists.hpp"
-#include "sql/parse/sqlite_bugs.hpp"
+#include "sql/rewrite/explicit_collations.hpp"
+#include "sql/rewrite/row_lists.hpp"
+#include "sql/rewrite/sqlite_bugs.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema_text/expression_text.hpp"
 

@@ -2,10 +2,10 @@
 
 #include <string>
 
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/parse/text_definition.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 
 namespace ddb::sql {

@@ -5,7 +5,7 @@
 
 #include "base/assert.hpp"
 #include "sql/parse/lexer.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/sqlite_values.hpp"
 
 namespace ddb::sql::report {

@@ -7,8 +7,8 @@
 #include <set>
 
 #include "sql/parse/head.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/sqlite_error.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {

@@ -3,7 +3,7 @@
 #include <sqlite3.h>
 
 #include "sql/parse/long_call.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/prepare_hook.hpp"
 #include "sql/row/unrefused_memory.hpp"

@@ -6,7 +6,7 @@
 #include <mutex>
 
 #include "base/assert.hpp"
-#include "sql/parse/sqlite_bugs.hpp"
+#include "sql/rewrite/sqlite_bugs.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/functions.hpp"
 #include "sql/row/guest.hpp"

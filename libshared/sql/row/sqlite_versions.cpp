@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "sql/parse/foreign_messages.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/query.hpp"
 #include "sql/schema_text/sqlite_features.hpp"
 #include "sql/schema_text/table_descriptor.hpp"

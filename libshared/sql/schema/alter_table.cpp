@@ -4,9 +4,9 @@
 #include <set>
 
 #include "sql/bind/comparison_traits.hpp"
-#include "sql/parse/rewriter.hpp"
-#include "sql/parse/syntax_tree.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/parse/syntax_tree.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/foreign_key.hpp"

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "sql/parse/head.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/alter_statement.hpp"
 #include "sql/schema_text/create_text.hpp"

@@ -5,7 +5,7 @@
 
 #include "base/cause.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/parse/decimal_results.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/decimal_results.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema_text/create_text.hpp"

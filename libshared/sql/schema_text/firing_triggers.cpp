@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "sql/parse/effects.hpp"
-#include "sql/parse/rewriter.hpp"
-#include "sql/parse/sources.hpp"
+#include "sql/bind/effects.hpp"
+#include "sql/bind/sources.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::sql {

@@ -6,11 +6,11 @@
 #include <optional>
 #include <vector>
 
+#include "sql/bind/sources.hpp"
 #include "sql/parse/lexer.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
-#include "sql/parse/sources.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/marks.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/view_text.hpp"

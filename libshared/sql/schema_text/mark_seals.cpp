@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "sql/parse/foreign_messages.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/marks.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 

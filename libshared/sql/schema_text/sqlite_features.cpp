@@ -7,9 +7,9 @@
 #include "sql/parse/foreign_messages.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/possible_names.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/parse/text_definition.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/expression_text.hpp"
 
 namespace ddb::sql {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <array>
 
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/marks.hpp"
 
 namespace ddb::sql {

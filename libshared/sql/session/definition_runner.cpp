@@ -5,9 +5,9 @@
 
 #include "sql/access/binder.hpp"
 #include "sql/access/scopes.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/change/add_primary_key.hpp"
-#include "sql/parse/sources.hpp"
 #include "sql/read/virtual_table.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/stored_names.hpp"

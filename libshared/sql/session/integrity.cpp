@@ -3,9 +3,9 @@
 #include <map>
 #include <utility>
 
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/row_decoder.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/text/text_check.hpp"
 
 namespace ddb::sql {

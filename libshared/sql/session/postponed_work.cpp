@@ -4,8 +4,8 @@
 
 #include "sql/change/add_primary_key.hpp"
 #include "sql/parse/group_request.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/stored_names.hpp"
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/parse/counter_changes.hpp"
 #include "sql/read/virtual_table.hpp"
+#include "sql/rewrite/counter_changes.hpp"
 
 namespace ddb::sql {
 

@@ -1,7 +1,7 @@
 #include "sql/tree/parameters.hpp"
 
 #include "base/assert.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/parse/parameters.hpp"
 #include "sql/tree/build.hpp"
 
 namespace ddb::sql {

@@ -3,7 +3,7 @@
 #include <sqlite3.h>
 
 #include "base/assert.hpp"
-#include "sql/parse/chosen_change.hpp"
+#include "sql/rewrite/chosen_change.hpp"
 #include "sql/row/module.hpp"
 #include "sql/row/sqlite_values.hpp"
 

@@ -5,12 +5,12 @@
 #include <map>
 #include <vector>
 
+#include "sql/bind/sources.hpp"
 #include "sql/condition/volatile_calls.hpp"
 #include "sql/parse/assignments.hpp"
-#include "sql/parse/rewriter.hpp"
-#include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 

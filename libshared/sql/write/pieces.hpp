@@ -7,8 +7,8 @@
 #include <string>
 
 #include "sql/parse/head.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::sql {
 

@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "sql/parse/lexer.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "sql/parse/head.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/spill_queue.hpp"
 #include "sql/schema/alter_table.hpp"

@@ -22,8 +22,8 @@
 #include <string_view>
 #include <vector>
 
+#include "sql/bind/effects.hpp"
 #include "sql/parse/answer.hpp"
-#include "sql/parse/effects.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/parse/statement_options.hpp"
 #include "sql/row/spill_list.hpp"

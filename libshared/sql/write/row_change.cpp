@@ -7,11 +7,11 @@
 #include <algorithm>
 
 #include "sql/bind/comparison_traits.hpp"
+#include "sql/bind/effects.hpp"
 #include "sql/parse/assignments.hpp"
-#include "sql/parse/effects.hpp"
 #include "sql/parse/hidden_names.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/shadow_catalog.hpp"

@@ -6,10 +6,10 @@
 #include <array>
 
 #include "base/assert.hpp"
-#include "sql/parse/chosen_change.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/sqlite_error.hpp"
+#include "sql/rewrite/chosen_change.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/counterpart.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/write/pieces.hpp"

@@ -7,7 +7,7 @@
 
 #include "sql/condition/volatile_calls.hpp"
 #include "sql/parse/foreign_messages.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/one_row_table.hpp"
 #include "sql/row/sqlite_versions.hpp"

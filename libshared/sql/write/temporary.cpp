@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/assert.hpp"
-#include "sql/parse/effects.hpp"
+#include "sql/bind/effects.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/query.hpp"
 

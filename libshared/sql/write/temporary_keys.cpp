@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "sql/parse/lexer.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/shadow_reader.hpp"

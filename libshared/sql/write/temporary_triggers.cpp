@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "sql/parse/relation_names.hpp"
+#include "sql/bind/relation_names.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"

@@ -11,8 +11,8 @@
 
 #include "base/result.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 struct sqlite3;
 

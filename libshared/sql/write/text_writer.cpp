@@ -6,8 +6,8 @@
 #include <array>
 #include <utility>
 
-#include "sql/parse/rewriter.hpp"
 #include "sql/parse/text_definition.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/row/spans.hpp"
 #include "sql/text/text_check.hpp"

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <map>
 
-#include "sql/parse/rewriter.hpp"
-#include "sql/parse/sources.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/foreign_key.hpp"

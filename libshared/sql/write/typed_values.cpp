@@ -8,10 +8,10 @@
 #include <set>
 
 #include "base/assert.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/parse/assignments.hpp"
-#include "sql/parse/rewriter.hpp"
-#include "sql/parse/sources.hpp"
 #include "sql/parse/sql_error.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/unrefused_memory.hpp"
 #include "sql/schema/alter_table.hpp"

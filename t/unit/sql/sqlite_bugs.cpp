@@ -1,5 +1,5 @@
 // A query for each of SQLite's bugs. t/5040 runs them with the newest library too.
-#include "sql/parse/sqlite_bugs.hpp"
+#include "sql/rewrite/sqlite_bugs.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>

@@ -23,7 +23,7 @@
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/walk.hpp"
 #include "sql/numbering/sequence.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg::queries {
 

@@ -9,7 +9,7 @@
 #include "pg/query/rewrite/results.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/walk.hpp"
-#include "sql/parse/effects.hpp"
+#include "sql/bind/effects.hpp"
 #include "sql/schema_text/firing_triggers.hpp"
 #include "sql/schema_text/partition_tree.hpp"
 #include "sql/schema_text/row_security.hpp"

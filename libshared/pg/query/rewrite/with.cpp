@@ -13,7 +13,7 @@
 #include "pg/query/tree/correlation.hpp"
 #include "pg/query/tree/table_functions.hpp"
 #include "pg/query/tree/walk.hpp"
-#include "sql/parse/effects.hpp"
+#include "sql/bind/effects.hpp"
 
 namespace ddb::pg::queries {
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "sql/parse/effects.hpp"
+#include "sql/bind/effects.hpp"
 
 namespace ddb::pg::queries {
 

@@ -9,10 +9,10 @@
 
 #include "codec/row.hpp"
 #include "pg/type/array.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/long_call.hpp"
 #include "sql/parse/schema.hpp"
-#include "sql/parse/sources.hpp"
 #include "sql/row/module.hpp"
 #include "sql/row/spill_queue.hpp"
 #include "sql/row/sqlite_values.hpp"

@@ -9,7 +9,7 @@
 #include "pg/query/tree/signatures.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/translate/query_reader.hpp"
-#include "sql/parse/rewriter.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "unit/pg/talk.hpp"
 
 namespace ddb::pg {

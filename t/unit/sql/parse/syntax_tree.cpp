@@ -6,8 +6,8 @@
 
 #include <random>
 
+#include "sql/bind/database_names.hpp"
 #include "sql/bind/scopes.hpp"
-#include "sql/parse/database_names.hpp"
 #include "sql/parse/node_search.hpp"
 #include "unit/sql/database.hpp"
 #include "unit/sql/stock_compiler.hpp"
