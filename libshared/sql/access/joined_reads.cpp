@@ -35,9 +35,13 @@ void JoinedReads::add_trigger(std::string_view name, std::set<Touch>& all) const
 void JoinedReads::add(const ParsedStatement& s, std::set<Touch>& all, std::set<std::string>& visited) const {
   if (joins_by_names(s)) add_own(s, all);
   if (views_.empty()) return;
-  for (const size_t token : relations_within(s, s.all()))
-    if (const auto view = views_.find(to_lower(s.name(token))); view != views_.end() && visited.insert(view->first).second)
-      add(parse_statement(view->second), all, visited);
+  const VisibleRelations relations{schema_, [&](std::string_view name) { return views_.contains(to_lower(name)); }};
+  for (const size_t token : relations_within(s, s.all())) {
+    const auto view = views_.find(to_lower(s.name(token)));
+    const SyntaxNode* const node = s.tree().at(token);
+    if (view == views_.end() || (node != nullptr && node->is(NodeKind::table) && !names_temporary(s, *node, relations))) continue;
+    if (visited.insert(view->first).second) add(parse_statement(view->second), all, visited);
+  }
 }
 
 void JoinedReads::add_own(const ParsedStatement& s, std::set<Touch>& all) const {

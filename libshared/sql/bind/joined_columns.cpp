@@ -1,6 +1,7 @@
 #include "sql/bind/joined_columns.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "base/assert.hpp"
 
@@ -47,14 +48,23 @@ class JoinedColumns {
     });
   }
 
-  /// Returns true if the item certainly has the column.
+  /// The same for a NATURAL join, which leaves hidden columns out.
+  bool may_show(const SyntaxNode& item, std::string_view name) {
+    if (!item.is(NodeKind::table_call)) return may_have(item, name);
+    const auto [entry, is_new] = functions_.try_emplace(&item);
+    if (is_new) entry->second = columns_.shown_by_function(item);
+    return entry->second.empty() ||
+           std::ranges::any_of(entry->second, [&](const std::string& one) { return same_name(one, name); });
+  }
+
+  /// Returns true if the item is a table that has the column. Rights do not rest on the names that a query gives its results.
   bool add(const SyntaxNode& item, std::string_view name) {
     const std::vector<SourceColumn>& list = columns_.of(item).columns;
     const auto found = std::ranges::find_if(list, [&](const SourceColumn& one) { return same_name(one.name, name); });
     const bool is_listed = found != list.end();
     if (is_stored(item) && (is_listed || may_have(item, name)))
       all.push_back({&item, is_listed ? std::optional{found->name} : std::nullopt});
-    return is_listed && columns_.of(item).is_known();
+    return is_listed && columns_.of(item).is_declared;
   }
 
   void add_named(const Side& side, std::string_view name, bool takes_first) {
@@ -71,7 +81,7 @@ class JoinedColumns {
           std::ranges::any_of(list.columns, &std::string::empty, &SourceColumn::name))
         all.push_back({item});
       for (const SourceColumn& column : list.columns)
-        if (std::ranges::any_of(other, [&](const SyntaxNode* one) { return may_have(*one, column.name); }))
+        if (std::ranges::any_of(other, [&](const SyntaxNode* one) { return may_show(*one, column.name); }))
           all.push_back({item, column.name});
     }
   }
@@ -80,6 +90,7 @@ class JoinedColumns {
 
   const ParsedStatement& s_;
   SourceColumns& columns_;
+  std::map<const SyntaxNode*, std::vector<std::string>> functions_;  // never iterated
 };
 
 }  // namespace

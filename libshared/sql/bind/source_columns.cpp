@@ -36,6 +36,15 @@ bool is_likelihood(const ParsedStatement& s, const SyntaxNode& node) {
   return is_call_of(s, node, {"likely", "unlikely", "likelihood"});
 }
 
+/// A view names its columns after it has resolved them. If a name then is no column, as a text in double quotes or the merged column
+/// of a FULL JOIN, the column is called as it was written: "a", [a] or (a).
+bool may_keep_quotes(Resolver& view, const SyntaxNode& value) {
+  const ParsedStatement& s = view.statement();
+  const SyntaxNode& core = without_collation(value);
+  if (value.parent->token != SyntaxNode::no_token || !core.is(NodeKind::column) || core.token != core.span.first) return false;
+  return s.cut(value.span) != s.name(core.token) && !view.resolve_name(core).column;
+}
+
 void make_traits_inexact(ColumnList& list) {
   for (SourceColumn& column : list.columns) column.traits.is_exact = false;
 }
@@ -67,7 +76,7 @@ const ColumnList& SourceColumns::of_name(const std::string& name, bool is_tempor
     list = of_temporary(name);
   } else if (const Table* const table = schema.find_table(name)) {
     for (const Column& column : table->columns) add_named(list, column.name, ComparisonTraits::of(column));
-    list.is_whole = true;
+    list.is_whole = list.is_declared = true;
     list.is_exact = !table->text;
     if (table->text) make_traits_inexact(list);
   } else if (const View* const view = schema.find_view(name)) {
@@ -88,7 +97,9 @@ ColumnList SourceColumns::of_view(std::string_view create, bool is_temporary) {
   Resolver within{view, names, this};
   ColumnList list = within.columns().of(*query);
   make_traits_inexact(list);
+  const bool has_given_names = query->parent->child(NodeKind::names) != nullptr;
   for (SourceColumn& column : list.columns) {
+    if (!has_given_names && column.expression != nullptr) list.has_certain_names &= !may_keep_quotes(within, *column.expression);
     column.expression = nullptr;
     list.has_certain_names &= !is_rowid_name(column.name);  // a view calls it by the name of the INTEGER PRIMARY KEY
   }
@@ -104,7 +115,7 @@ ColumnList SourceColumns::of_temporary(const std::string& name) {
   };
   if (const auto view = text_of("view"); !view.empty()) return of_view(view.front(), true);
   if (text_of("table").empty()) return {};  // the PRAGMA would find a stored table's module, without its types
-  ColumnList list{.is_whole = true};
+  ColumnList list{.is_whole = true, .is_declared = true};
   for (const std::string& own : texts_of_column(db, "PRAGMA temp.table_xinfo(" + quote_name(name) + ")", 1)) {
     const char *type = nullptr, *collation = nullptr;
     sqlite3_table_column_metadata(db, "temp", name.c_str(), own.c_str(), &type, &collation, nullptr, nullptr, nullptr);
@@ -114,6 +125,12 @@ ColumnList SourceColumns::of_temporary(const std::string& name) {
   }
   make_traits_inexact(list);  // ANY has no affinity in a STRICT table
   return list;
+}
+
+std::vector<std::string> SourceColumns::shown_by_function(const SyntaxNode& call) const {
+  sqlite3* const db = resolver_.relations().temporary;
+  if (db == nullptr) return {};
+  return texts_of_column(db, "PRAGMA table_info(" + quote_name(s_.name(call.token)) + ")", 1);
 }
 
 void SourceColumns::derive(const SyntaxNode& relation, ColumnList& list) {

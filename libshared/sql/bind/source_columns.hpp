@@ -28,6 +28,7 @@ struct ColumnList {
   bool is_exact = true;
   /// False: SQLite may call a column by a name within its expression, as it calls likely(a) and VALUES (a) by a.
   bool has_certain_names = true;
+  bool is_declared = false;  // they are a table's, and not derived from a query
 
   bool has_known_values() const { return is_whole && is_exact; }
   bool is_known() const { return has_known_values() && has_certain_names; }
@@ -53,6 +54,8 @@ class SourceColumns {
   const ColumnList& of(const SyntaxNode& relation);
   /// Of the temporary or else the stored table or view with this name.
   const ColumnList& of_name(const std::string& name, bool is_temporary);
+  /// The names of a table-valued function's columns that are not hidden. Empty: they are not known.
+  std::vector<std::string> shown_by_function(const SyntaxNode& call) const;
   /// What * stands for, or with a label t.*.
   ColumnList of_star(const Block& block, std::string_view label);
   ComparisonTraits traits(const SyntaxNode& expression);

@@ -224,10 +224,21 @@ TEST_CASE_FIXTURE(Town, "SE9: rights on some columns show no others, whatever th
   CHECK(run(*ada, "SELECT count(*) FROM house NATURAL JOIN (SELECT 'Elm' AS street)") == "1\n");
   CHECK(run(*mayor, "SELECT count(*) FROM house WHERE street = 'x'") == "0\n");
 
+  CHECK(run(*ada, "SELECT count(*) FROM house NATURAL JOIN json_each('[1,2]')") ==
+        run(*mayor, "SELECT count(*) FROM house NATURAL JOIN json_each('[1,2]')"));
+
+  SUBCASE("a view before the table has a column whose name only looks like the joined one") {
+    for (const std::string query : {"SELECT \"rent\"", "SELECT [rent] FROM guess AS a FULL JOIN guess AS b USING (rent)"}) {
+      CHECK(test::script(*ada, "DROP VIEW IF EXISTS temp.v; CREATE TEMP VIEW v AS " + query).empty());
+      CHECK(run(*ada, "SELECT g.rent FROM v, house JOIN guess AS g USING (rent)") == no_house);
+      CHECK(run(*ada, "SELECT g.rent FROM (SELECT * FROM v), house JOIN guess AS g USING (rent)") == no_house);
+    }
+  }
   SUBCASE("a temporary view joins by a column") {
     CHECK(run(*ada, "CREATE TEMP VIEW hit AS SELECT 1 AS one FROM guess JOIN house USING (rent)").empty());
     CHECK(run(*ada, "CREATE TEMP VIEW above AS SELECT one FROM hit").empty());
     CHECK(run(*ada, "SELECT count(*) FROM above") == no_house);
+    CHECK(run(*ada, "WITH hit(x) AS (SELECT 1) SELECT x FROM hit") == "1\n");
   }
   SUBCASE("a temporary trigger does") {
     CHECK(test::script(*ada,
