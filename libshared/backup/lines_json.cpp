@@ -14,6 +14,7 @@
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/mark_seals.hpp"
 
 namespace ddb::backup {
@@ -78,7 +79,8 @@ bool has_default_in_old_rows(const sql::Column& column) {
   if (column.generated != sql::Generated::no) return false;
   if (column.default_sql.empty()) return codec::is_null(sql::missing_value(column));
   const sql::PrivateDb db;
-  auto same = sql::Query::prepare(db.get(), fmt::format("SELECT CAST(({}\n) AS TEXT) IS CAST(?1 AS TEXT)", column.default_sql));
+  auto same = sql::Query::prepare(
+      db.get(), fmt::format("SELECT CAST({} AS TEXT) IS CAST(?1 AS TEXT)", sql::default_expression(column.default_sql)));
   if (!same) return false;
   const sql::Value value = sql::missing_value(column);
   same->bind(1, codec::to_view(value));

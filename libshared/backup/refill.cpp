@@ -17,6 +17,7 @@
 #include "sql/row/row_decoder.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/session.hpp"
 #include "sql/write/typed_values.hpp"
@@ -236,7 +237,7 @@ class SavedRows {
       for (const auto& key : descriptor_of(*table).foreign_keys) {
         if (!overwrites(key.on_delete) || !is_among(key.columns, column.name)) continue;
         const std::string& usual = table->find_column(column.name)->default_sql;
-        values.insert(key.on_delete == sql::KeyAction::set_default && !usual.empty() ? usual : "NULL");
+        values.insert(key.on_delete == sql::KeyAction::set_default && !usual.empty() ? sql::default_expression(usual) : "NULL");
       }
     }
     return values;

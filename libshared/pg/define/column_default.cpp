@@ -190,7 +190,8 @@ std::optional<std::string> retyped_default(const Text& text, const sql::Column& 
   if (is_text_literal && (!is_assignable(from.oid, to.oid) || is_enumeration(to.oid))) {
     if (from.oid != to.oid && !text.reading().strictness.allows(sql::Leniency::default_type))
       stop("42804", "default for column \"" + column.name + "\" cannot be cast automatically to type " + type_words(to.oid, -1));
-    words = column.default_sql;  // releases have read it as a value of the new type
+    words = sql::quote_text(
+        sql::DefaultLiteral::decode(column.default_sql).text);  // releases have read it as a value of the new type
   }
   const Parsed parsed{"SELECT " + words, text};
   if (!parsed) return std::nullopt;  // it is in SQLite's dialect
@@ -220,14 +221,14 @@ std::string default_words(const sql::Column& column) {
   if (kind == Literal::other && !sql.empty() && type != oid::unknown && !queries::is_number(type) && !queries::is_string(type))
     if (const auto value = constant_value(sql); value && value->starts_with('\''))
       return typed_literal(column, sql::unquote(*value));
-  if (kind != Literal::infinity) return kind == Literal::other ? in_postgres_words(sql) : text;
+  if (kind != Literal::infinity) return kind == Literal::other ? in_postgres_words(sql::with_closed_comment(sql)) : text;
   return is_real(type) ? sql::quote_text(text) + "::" + type_words(type, -1) : sql;
 }
 
 std::optional<std::string> constant_value(const std::string& sql) {
   sql::PrivateDb db;
   if (!db.run(fmt::format("CREATE TABLE t (a, b AS ({}) STORED); INSERT INTO t DEFAULT VALUES",
-                          sql::with_postgres_calls_qualified(sql))))
+                          sql::with_postgres_calls_qualified(sql::with_closed_comment(sql)))))
     return std::nullopt;
   const auto select = sql::Query::prepare(db.get(), "SELECT quote(b) FROM t");
   if (!select || !select->next().value_or(false)) return std::nullopt;

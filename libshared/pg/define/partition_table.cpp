@@ -15,6 +15,7 @@
 #include "pg/type/types.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/rewrite/rewriter.hpp"
+#include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/identities.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -122,7 +123,7 @@ class PartitionTables {
       column.default_sql = nextval_text(sql::key_sequence_name(schema_, root_));
     }
     if (const auto own = partition.defaults.find(column.name); own != partition.defaults.end())
-      column.default_sql = own->second, value = own->second.empty() ? "" : "(" + own->second + ")";
+      column.default_sql = own->second, value = own->second.empty() ? "" : sql::default_expression(own->second);
     if (is_named(filled, column.name) && (!std::exchange(column.not_null, true) || is_filled_by_domain(root_.columns[position])))
       text += " NOT NULL";
     return value.empty() ? text : text + " DEFAULT " + value;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "sql/parse/sql_error.hpp"
+#include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/typed_table.hpp"
 
 namespace ddb::sql {
@@ -13,7 +14,7 @@ namespace {
 
 /// For a column that nothing says anything of.
 std::string value_of_new(const Column& column) {
-  if (!column.default_sql.empty()) return "(" + column.default_sql + ")";
+  if (!column.default_sql.empty()) return default_expression(column.default_sql);
   if (!column.not_null) return "NULL";
   switch (column.affinity) {
     case Affinity::text: return "''";

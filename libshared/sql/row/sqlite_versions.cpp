@@ -11,6 +11,7 @@
 #include "sql/parse/statement.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/row/query.hpp"
+#include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/sqlite_features.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
@@ -203,7 +204,7 @@ std::string runnable_sql(const Table& table, std::string_view create) {
 
 std::string runnable_default(const Table& table, const Column& column) {
   const auto can = check_features("a DEFAULT of table " + table.name, column.default_sql, table.oldest_sqlite, TextUsage::run);
-  return can ? "(" + with_postgres_calls_qualified(column.default_sql) + ")" : failing_value(can.error().message);
+  return can ? with_postgres_calls_qualified(default_expression(column.default_sql)) : failing_value(can.error().message);
 }
 
 std::string placeholder_for(const View& view, const Error& refusal) {

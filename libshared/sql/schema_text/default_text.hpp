@@ -13,7 +13,7 @@ struct DefaultLiteral {
     null,
     truth,     // `text`: true or false
     clock,     // `text`: CURRENT_TIMESTAMP or CURRENT_DATE
-    text,      // `text`: without its quotes
+    text,      // `text`: without its quotes; also a name
     blob,      // `text`: in hexadecimal
     infinity,  // `text`: Infinity or -Infinity
   };
@@ -25,6 +25,10 @@ struct DefaultLiteral {
 
 /// Returns what stands behind DEFAULT for a Column::default_sql. A name means a text there, but not in parentheses.
 std::string declared_default(std::string_view sql);
+/// Returns the expression that computes a Column::default_sql, fit to be an operand anywhere.
+std::string default_expression(std::string_view sql);
+/// SQLite records a DEFAULT without the line break behind its last comment. Returns it with that.
+std::string with_closed_comment(std::string_view sql);
 /// Returns Column::default_sql for what stands behind DEFAULT.
 std::string_view recorded_default(std::string_view clause);
 

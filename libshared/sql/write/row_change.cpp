@@ -15,6 +15,7 @@
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/shadow_catalog.hpp"
+#include "sql/schema_text/default_text.hpp"
 
 namespace ddb::sql {
 
@@ -59,13 +60,6 @@ class NumberedText {
   const ParsedStatement& s_;
   Edits edits_;
 };
-
-/// A DEFAULT that is a name is a text.
-std::string default_expression(const std::string& declared) {
-  const ParsedStatement s = parse_statement(declared);
-  const bool is_word = s.is(0, "NULL") || s.is(0, "TRUE") || s.is(0, "FALSE") || to_lower(s.at(0)).starts_with("current_");
-  return s.tokens.size() == 1 && s.is_identifier(0) && !is_word ? quote_text(s.name(0)) : "(" + declared + "\n)";
-}
 
 /// As the connection has them: a stage's DEFAULTs may be in the session's own words.
 Result<void> read_columns_of(RowChange& change, const std::string& schema, const std::string& name, sqlite3* db) {

@@ -127,3 +127,15 @@ TEST_CASE("what is notified is told at the commit, once, and between transaction
   CHECK_FALSE(one.sql("SELECT 1").contains("A\n"));
   CHECK(one.sql("SELECT pg_notify('', 'x')").contains("E 22023 "));
 }
+
+TEST_CASE("a DEFAULT in SQLite's dialect may be a name, or end in a line comment") {
+  Talk talk;
+  REQUIRE(
+      talk.memory.session()->execute("CREATE TABLE t (a int PRIMARY KEY, b text DEFAULT a, c int DEFAULT (1 + 2 -- three\n))"));
+  CHECK(rows(talk, "INSERT INTO t VALUES (1, DEFAULT, DEFAULT) RETURNING *") == "1|a|3");
+  CHECK(rows(talk, "UPDATE t SET b = DEFAULT, c = DEFAULT RETURNING *") == "1|a|3");
+  REQUIRE(does(talk, "CREATE TABLE u (LIKE t INCLUDING DEFAULTS)"));
+  CHECK(rows(talk, "INSERT INTO u (a) VALUES (2) RETURNING *") == "2|a|3");
+  CHECK(rows(talk, "SELECT column_default FROM information_schema.columns WHERE table_name = 't' AND column_name = 'b'") ==
+        "'a'::text");
+}

@@ -84,6 +84,24 @@ INSERT INTO n(z) VALUES(1, 2), (3);
 )");
 }
 
+TEST_CASE("a DEFAULT may be a name, or end in a line comment") {
+  same(R"(
+PRAGMA foreign_keys = ON;
+CREATE TABLE p(a PRIMARY KEY);
+INSERT INTO p VALUES('a'), (1), (4), (5);
+CREATE TABLE t(a PRIMARY KEY, b DEFAULT a REFERENCES p ON DELETE SET DEFAULT, c DEFAULT (4 -- four
+) REFERENCES p ON DELETE SET DEFAULT, d NOT NULL UNIQUE DEFAULT [x]);
+INSERT INTO t VALUES(1, 5, 5, 'x');
+DELETE FROM p WHERE a = 5;
+SELECT * FROM t;
+INSERT OR REPLACE INTO t(a, d) VALUES(2, NULL);
+ALTER TABLE t ADD e DEFAULT (3 -- three
+);
+ALTER TABLE t ADD f DEFAULT '--';
+SELECT * FROM t;
+)", Rowids::may_have_gaps);
+}
+
 TEST_CASE("a file's byte order mark is white space") {
   same("\xef\xbb\xbf" "CREATE TABLE item(a);\nINSERT INTO item VALUES(1);\n\xef\xbb\xbfSELECT * FROM item;");
 }
