@@ -315,10 +315,10 @@ class RpcServer::Impl::Client : public std::enable_shared_from_this<Client> {
     if (auto opened = open_account(); !opened) return std::unexpected(opened.error());
     const bool is_first = !session_.is_open();
     auto result = session_.execute(call.sql, call.parameters, rows, arrived_);
-    if (!result || result->kind != sql::StatementKind::pragma || !call.streams || chose_marks_) return result;
+    if (!result || result->kind != sql::StatementKind::pragma || chose_marks_) return result;
     const sql::PragmaHead pragma = sql::parse_statement(call.sql).head.pragma;
     chose_marks_ = pragma.name == "unsealed_marks" && pragma.assigns;
-    if (!sql::begins_unsealed_load(call.sql, is_first)) return result;
+    if (!call.streams || !sql::begins_unsealed_load(call.sql, is_first)) return result;
     return session_.execute("PRAGMA unsealed_marks = ON", {}, rows, arrived_);
   }
 

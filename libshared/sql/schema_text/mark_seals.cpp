@@ -123,10 +123,10 @@ CommentScreen::Definition CommentScreen::screen(std::string_view definition, boo
 /// interrupt the head, because a gateway sets the role when it resumes a session.
 void CommentScreen::follow(StatementKind kind, std::string_view statement) {
   if (kind != StatementKind::begin && kind != StatementKind::pragma) {
-    if (kind == StatementKind::commit || (head_ == DumpHead::keys_off && !parse_statement(statement).is(0, "SET")))
-      head_ = DumpHead::none;
-    else if (kind == StatementKind::rollback && parse_statement(statement).head.transaction.savepoint.empty())
+    if (kind == StatementKind::rollback && parse_statement(statement).head.transaction.savepoint.empty())
       head_ = DumpHead::keys_off;
+    else if (kind == StatementKind::commit || (head_ == DumpHead::keys_off && !parse_statement(statement).is(0, "SET")))
+      head_ = DumpHead::none;
     return;
   }
   const ParsedStatement s = parse_statement(statement);

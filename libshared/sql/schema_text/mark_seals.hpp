@@ -65,6 +65,10 @@ class CommentScreen {
   void note(StatementKind kind, std::string_view statement) {
     if (kind == StatementKind::pragma || head_ != DumpHead::none) follow(kind, statement);
   }
+  /// Call it after a statement has failed and left no transaction open.
+  void note_end_by_error() {
+    if (head_ == DumpHead::complete) head_ = DumpHead::keys_off;
+  }
   /// The end of a transaction ends a dump.
   bool takes_unsealed_marks(bool in_transaction = true) const {
     return setting_.value_or(in_transaction && head_ == DumpHead::complete);

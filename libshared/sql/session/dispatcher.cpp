@@ -74,6 +74,7 @@ Executed Dispatcher::execute(Request request, Delivery& delivery) {
   }
   if (answer) answer->rows = delivery.rows();
   if (answer && !stack_.is_running()) screen_.note(answer->kind, request.sql);
+  if (!answer && !block_.is_open()) screen_.note_end_by_error();
   return answer;
 }
 

@@ -11,6 +11,7 @@
 #include "sql/parse/foreign_messages.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/schema_text/mark_seals.hpp"
+#include "sql/schema_text/schema_rows.hpp"
 #include "unit/pg/recorded.hpp"
 #include "unit/pg/talk.hpp"
 
@@ -314,6 +315,18 @@ TEST_CASE("comments: a session that is screened after its PRAGMA, as a resumed o
   REQUIRE(session->execute("BEGIN TRANSACTION"));
   REQUIRE(session->execute("CREATE TABLE t (/* pg types */ a)"));
   CHECK(shown_texts(*session) == Texts{"CREATE TABLE t (/*ddb*//* pg types */ a)"});
+}
+
+TEST_CASE("comments: a dump ends with a transaction that an error has ended") {
+  test::MemoryGateway memory;
+  const auto session = memory.session();
+  session->screen_comments();
+  for (const char* const statement : {"CREATE TABLE u (a PRIMARY KEY)", "PRAGMA foreign_keys=OFF", "BEGIN TRANSACTION"})
+    REQUIRE(session->execute(statement));
+  REQUIRE(!session->execute("INSERT OR ROLLBACK INTO u VALUES (1), (1)"));
+  for (const char* const statement : {"SELECT 1", "SAVEPOINT s", "DROP TABLE u", "CREATE TABLE t (/* pg types */ a)"})
+    REQUIRE(session->execute(statement));
+  CHECK(shown_texts(*session) == Texts{"CREATE TABLE t (/*\tpg types */ a)"});
 }
 
 TEST_CASE("comments: only an earlier shell begins a load without seals") {

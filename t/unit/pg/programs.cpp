@@ -8,7 +8,7 @@ using namespace ddb::pg;
 
 namespace {
 
-void define(Talk& talk, const std::string& head, const std::string& body) {
+void create_function(Talk& talk, const std::string& head, const std::string& body) {
   const std::string answer = talk.sql("CREATE FUNCTION " + head + " LANGUAGE plpgsql AS $$ " + body + " $$");
   REQUIRE_MESSAGE(!answer.starts_with("E "), answer);
 }
@@ -17,28 +17,29 @@ void define(Talk& talk, const std::string& head, const std::string& body) {
 
 TEST_CASE("functions compute: loops, conditions, DEFAULTs, arguments by name, and themselves") {
   Talk talk;
-  define(talk, "times(a int, b int DEFAULT 5) RETURNS int",
-         "DECLARE r int := 0; BEGIN FOR i IN 1..a LOOP r := r + b; END LOOP; RETURN r; END");
+  create_function(talk, "times(a int, b int DEFAULT 5) RETURNS int",
+                  "DECLARE r int := 0; BEGIN FOR i IN 1..a LOOP r := r + b; END LOOP; RETURN r; END");
   CHECK(rows(talk, "SELECT times(3), times(3, 2), times(b => 1, a => 4), times(2) + 1") == "15|6|4|11");
   CHECK(rows(talk, "SELECT * FROM times(3) AS q WHERE q > 1") == "15");
-  define(talk, "factorial_of(n int) RETURNS numeric",
-         "BEGIN IF n <= 1 THEN RETURN 1; END IF; RETURN n * factorial_of(n - 1); END");
+  create_function(talk, "factorial_of(n int) RETURNS numeric",
+                  "BEGIN IF n <= 1 THEN RETURN 1; END IF; RETURN n * factorial_of(n - 1); END");
   CHECK(rows(talk, "SELECT factorial_of(14)") == "87178291200");
 #ifndef __SANITIZE_ADDRESS__  // its frames are so large that they reach the limit of the stack
   CHECK(rows(talk, "SELECT factorial_of(25)") == "15511210043330985984000000");
 #endif
-  define(talk, "endless(n int) RETURNS int", "BEGIN RETURN endless(n + 1); END");
+  create_function(talk, "endless(n int) RETURNS int", "BEGIN RETURN endless(n + 1); END");
   CHECK(talk.sql("SELECT endless(1)").contains("E 54001"));
-  define(talk, "nothing() RETURNS int", "BEGIN PERFORM 1; END");
+  create_function(talk, "nothing() RETURNS int", "BEGIN PERFORM 1; END");
   CHECK(talk.sql("SELECT nothing()").contains("E 2F005"));
 }
 
 TEST_CASE("functions change rows, once for each time that they are called") {
   Talk talk;
   CHECK(does(talk, "CREATE TABLE t (id int PRIMARY KEY, n int)"));
-  define(talk, "put(k int, v int) RETURNS text",
-         "BEGIN LOOP UPDATE t SET n = v WHERE id = k; IF found THEN RETURN 'changed'; END IF; BEGIN INSERT INTO t VALUES (k, v); "
-         "RETURN 'new'; EXCEPTION WHEN unique_violation THEN NULL; END; END LOOP; END");
+  create_function(
+      talk, "put(k int, v int) RETURNS text",
+      "BEGIN LOOP UPDATE t SET n = v WHERE id = k; IF found THEN RETURN 'changed'; END IF; BEGIN INSERT INTO t VALUES (k, v); "
+      "RETURN 'new'; EXCEPTION WHEN unique_violation THEN NULL; END; END LOOP; END");
   CHECK(rows(talk, "SELECT put(1, 10)") == "new");
   CHECK(rows(talk, "SELECT put(1, 11), put(2, 5)") == "changed|new");
   CHECK(rows(talk, "SELECT id, n FROM t ORDER BY 1") == "1|11 2|5");
@@ -56,16 +57,16 @@ TEST_CASE("functions return rows, several columns, and what a table has") {
   Talk talk;
   CHECK(does(talk,
              "CREATE TABLE t (id int PRIMARY KEY, v text, at timestamptz); INSERT INTO t VALUES (1, 'a'), (2, 'b'), (3, NULL)"));
-  define(talk, "numbered(n int) RETURNS TABLE (a int, b text)",
-         "BEGIN FOR i IN 1..n LOOP a := i; b := 'r' || i; RETURN NEXT; END LOOP; END");
+  create_function(talk, "numbered(n int) RETURNS TABLE (a int, b text)",
+                  "BEGIN FOR i IN 1..n LOOP a := i; b := 'r' || i; RETURN NEXT; END LOOP; END");
   CHECK(rows(talk, "SELECT * FROM numbered(2)") == "1|r1 2|r2");
   CHECK(rows(talk, "SELECT x.b, t.v FROM numbered(9) x JOIN t ON t.id = x.a ORDER BY x.a DESC LIMIT 2") == "r3|NULL r2|b");
-  define(talk, "from_id(m int) RETURNS SETOF t", "BEGIN RETURN QUERY SELECT * FROM t WHERE id >= m ORDER BY id; END");
+  create_function(talk, "from_id(m int) RETURNS SETOF t", "BEGIN RETURN QUERY SELECT * FROM t WHERE id >= m ORDER BY id; END");
   CHECK(rows(talk, "SELECT id, v FROM from_id(2)") == "2|b 3|NULL");
-  define(talk, "two(a int, OUT s int, OUT p text)", "BEGIN s := a * 2; p := 'p' || a; END");
+  create_function(talk, "two(a int, OUT s int, OUT p text)", "BEGIN s := a * 2; p := 'p' || a; END");
   CHECK(rows(talk, "SELECT * FROM two(4)") == "8|p4");
   CHECK(rows(talk, "SELECT two(4)") == "(8,p4)");
-  define(talk, "upper_of(x text) RETURNS text", "DECLARE r record; BEGIN SELECT upper(x) AS u INTO r; RETURN r.u; END");
+  create_function(talk, "upper_of(x text) RETURNS text", "DECLARE r record; BEGIN SELECT upper(x) AS u INTO r; RETURN r.u; END");
   CHECK(rows(talk, "SELECT id, upper_of(v) FROM t ORDER BY id") == "1|A 2|B 3|NULL");
 }
 
@@ -88,20 +89,22 @@ TEST_CASE("a session's own function gives what an INSERT has made, or its error"
 TEST_CASE("triggers run programs behind a statement, for each row that it has changed") {
   Talk talk;
   CHECK(does(talk, "CREATE TABLE l (a int PRIMARY KEY, s text); CREATE TABLE total (k int PRIMARY KEY, n int)"));
-  define(talk, "add_up() RETURNS trigger",
-         "BEGIN UPDATE total SET n = n + 1 WHERE k = new.a % 10; IF NOT found THEN INSERT INTO total VALUES (new.a % 10, 1); END "
-         "IF; "
-         "RETURN NULL; END");
+  create_function(
+      talk, "add_up() RETURNS trigger",
+      "BEGIN UPDATE total SET n = n + 1 WHERE k = new.a % 10; IF NOT found THEN INSERT INTO total VALUES (new.a % 10, 1); END "
+      "IF; "
+      "RETURN NULL; END");
   CHECK(does(talk, "CREATE TRIGGER t AFTER INSERT ON l FOR EACH ROW EXECUTE FUNCTION add_up()"));
   CHECK(rows(talk, "INSERT INTO l VALUES (1), (11), (2) RETURNING a") == "1 11 2");
   CHECK(rows(talk, "SELECT * FROM total ORDER BY 1") == "1|2 2|1");
   CHECK(talk.sql("INSERT INTO l VALUES (21), (1)").contains("E 23505"));
   CHECK(does(talk, "BEGIN; INSERT INTO l VALUES (31); ROLLBACK"));
   CHECK(rows(talk, "SELECT * FROM total ORDER BY 1") == "1|2 2|1");
-  define(talk, "tell() RETURNS trigger",
-         "DECLARE r record; BEGIN IF old IS DISTINCT FROM new THEN RAISE EXCEPTION '% % %', tg_op, tg_argv[0], to_jsonb(new) "
-         "USING DETAIL "
-         "= 'why'; END IF; RETURN new; END");
+  create_function(
+      talk, "tell() RETURNS trigger",
+      "DECLARE r record; BEGIN IF old IS DISTINCT FROM new THEN RAISE EXCEPTION '% % %', tg_op, tg_argv[0], to_jsonb(new) "
+      "USING DETAIL "
+      "= 'why'; END IF; RETURN new; END");
   CHECK(does(talk, "CREATE TRIGGER u AFTER UPDATE ON l FOR EACH ROW EXECUTE FUNCTION tell('x')"));
   CHECK(does(talk, "UPDATE l SET s = s WHERE a = 2"));
   CHECK(talk.sql("UPDATE l SET s = 'n' WHERE a = 2").contains("E P0001 UPDATE x {"));
@@ -111,9 +114,10 @@ TEST_CASE("triggers run programs behind a statement, for each row that it has ch
 TEST_CASE("triggers for each statement run once, also where no row changes") {
   Talk talk;
   CHECK(does(talk, "CREATE TABLE e (id int PRIMARY KEY, n int); CREATE TABLE log (k serial PRIMARY KEY, t text)"));
-  define(talk, "say() RETURNS trigger",
-         "BEGIN INSERT INTO log (t) VALUES (concat(tg_op, ' ', tg_when, ' ', tg_level, ' ', (SELECT count(*) FROM e))); RETURN "
-         "NULL; END");
+  create_function(
+      talk, "say() RETURNS trigger",
+      "BEGIN INSERT INTO log (t) VALUES (concat(tg_op, ' ', tg_when, ' ', tg_level, ' ', (SELECT count(*) FROM e))); RETURN "
+      "NULL; END");
   CHECK(does(talk, "CREATE TRIGGER a AFTER INSERT OR UPDATE OR DELETE ON e EXECUTE FUNCTION say()"));
   CHECK(does(talk, "CREATE TRIGGER b BEFORE UPDATE OF n ON e FOR EACH STATEMENT EXECUTE FUNCTION say()"));
   const auto said = [&](const char* change) {
@@ -136,7 +140,7 @@ TEST_CASE("triggers for each statement run once, also where no row changes") {
 TEST_CASE("programs that run before a row is written change it, keep it out, or write another") {
   Talk talk;
   CHECK(does(talk, "CREATE TABLE quota (name text PRIMARY KEY, bytes int NOT NULL DEFAULT 0)"));
-  define(
+  create_function(
       talk, "merge() RETURNS trigger",
       "BEGIN IF new.bytes < 0 THEN new.bytes := -new.bytes; RETURN new; END IF; UPDATE quota SET bytes = bytes + new.bytes WHERE "
       "name = new.name; IF found THEN RETURN NULL; END IF; INSERT INTO quota VALUES (new.name, -new.bytes); RETURN NULL; END");
@@ -144,10 +148,11 @@ TEST_CASE("programs that run before a row is written change it, keep it out, or 
   CHECK(does(talk, "INSERT INTO quota VALUES ('a', 10); INSERT INTO quota VALUES ('a', 5), ('b', 2)"));
   CHECK(rows(talk, "SELECT * FROM quota ORDER BY 1") == "a|15 b|2");
   CHECK(rows(talk, "INSERT INTO quota VALUES ('c', -4) RETURNING name, bytes") == "c|4");
-  define(talk, "guard() RETURNS trigger",
-         "DECLARE r record; BEGIN IF tg_op = 'DELETE' THEN IF old.name = 'a' THEN RETURN NULL; END IF; RETURN old; END IF; "
-         "new.bytes := "
-         "least(new.bytes, 100); RETURN new; END");
+  create_function(
+      talk, "guard() RETURNS trigger",
+      "DECLARE r record; BEGIN IF tg_op = 'DELETE' THEN IF old.name = 'a' THEN RETURN NULL; END IF; RETURN old; END IF; "
+      "new.bytes := "
+      "least(new.bytes, 100); RETURN new; END");
   CHECK(does(talk, "CREATE TRIGGER g BEFORE UPDATE OR DELETE ON quota FOR EACH ROW EXECUTE FUNCTION guard()"));
   CHECK(rows(talk, "UPDATE quota SET bytes = bytes * 50 RETURNING name, bytes") == "a|100 b|100 c|100");
   CHECK(does(talk, "DELETE FROM quota"));
@@ -227,8 +232,8 @@ TEST_CASE("a trigger computes by its columns' types") {
 TEST_CASE("a trigger's program knows the columns that its table has got since, and a new row's number") {
   Talk talk;
   CHECK(does(talk, "CREATE TABLE t (id serial PRIMARY KEY, a text, path text)"));
-  define(talk, "f() RETURNS trigger",
-         "DECLARE r record; BEGIN SELECT 'x' AS v INTO r; NEW.path := r.v || NEW.id; RETURN NEW; END");
+  create_function(talk, "f() RETURNS trigger",
+                  "DECLARE r record; BEGIN SELECT 'x' AS v INTO r; NEW.path := r.v || NEW.id; RETURN NEW; END");
   CHECK(does(talk, "CREATE TRIGGER f BEFORE INSERT OR UPDATE ON t FOR EACH ROW EXECUTE FUNCTION f()"));
   CHECK(rows(talk, "INSERT INTO t (a) VALUES ('a') RETURNING id, path") == "1|x1");
   CHECK(does(talk, "ALTER TABLE t ADD COLUMN b text, ADD c int DEFAULT 7"));
@@ -236,7 +241,7 @@ TEST_CASE("a trigger's program knows the columns that its table has got since, a
   CHECK(rows(talk, "UPDATE t SET c = 8 WHERE id = 2 RETURNING *") == "2|NULL|x2|kept|8");
   CHECK(does(talk, "BEGIN; ALTER TABLE t DROP COLUMN a; ROLLBACK; ALTER TABLE t DROP COLUMN a"));
   CHECK(rows(talk, "UPDATE t SET c = 9 WHERE id = 2 RETURNING *") == "2|x2|kept|9");
-  define(talk, "g() RETURNS trigger", "BEGIN NEW.b := 'no ' || NEW.id; RETURN NEW; END");
+  create_function(talk, "g() RETURNS trigger", "BEGIN NEW.b := 'no ' || NEW.id; RETURN NEW; END");
   CHECK(does(
       talk,
       "CREATE TABLE u (id serial PRIMARY KEY, b text); CREATE TRIGGER g BEFORE INSERT ON u FOR EACH ROW EXECUTE FUNCTION g()"));
@@ -246,6 +251,7 @@ TEST_CASE("a trigger's program knows the columns that its table has got since, a
 TEST_CASE("a numeric out of a table keeps its zeros in a program") {
   Talk talk;
   CHECK(does(talk, "CREATE TABLE t (id int PRIMARY KEY, n numeric(12,2)); INSERT INTO t VALUES (1, 70)"));
-  define(talk, "f() RETURNS text", "DECLARE b numeric; BEGIN SELECT n INTO STRICT b FROM t; RETURN b || ' ' || b - 5; END");
+  create_function(talk, "f() RETURNS text",
+                  "DECLARE b numeric; BEGIN SELECT n INTO STRICT b FROM t; RETURN b || ' ' || b - 5; END");
   CHECK(rows(talk, "SELECT f()") == "70.00 65.00");
 }
