@@ -154,6 +154,29 @@ else
 	test_skip 'no statement is parsed more often than its ceiling' 'make build/unit-pg'
 fi
 
+files_that_edit_text() {
+	lines_outside "$1" '\<Edits\>' 'sql/parse/edits[.]' | cut -d: -f1 | sort -u
+}
+
+# The ceiling should only fall.
+test_expect_success 'no more files edit SQL by offsets, and none of the optimizer, the splitter or the resolver' '
+	files_that_edit_text "$top" >found &&
+	test "$(wc -l <found)" -le 122 &&
+	! grep -E "^libshared/sql/(tree|bind|split|optimize|report)/" found
+'
+
+test_expect_success 'such a file is noticed' '
+	is_noticed files_that_edit_text sql/optimize/x.cpp "Edits edits{s.text};" "void add(sql::Edits& edits);"
+'
+
+# Whoever follows a name to its query has to climb the scopes, or to match a qualifier with the labels of sources.
+test_expect_success 'only the resolver finds the scope of a name' '
+	lines_outside "$top" "\<scopes_around\(" "sql/bind/" >found &&
+	lines_outside "$top" "\<(label_of|qualifier_of|source_named_at)\(" "sql/(parse|bind)/" |
+		sed -En "\,^libshared/sql/(split|optimize|report|read)/,p" >>found &&
+	test_cmp /dev/null found
+'
+
 test_expect_success 'a search in SQL text is noticed' '
 	is_noticed searches_in_sql pg/query/bind/x.cpp "x.contains(\"pg_call(\")" "x->starts_with(\"SELECT \")" "x.rfind(\" AS \")" \
 		"view.sql.contains(mark)" "to_lower(one.sql()).find(name)" "s.text.ends_with(word)"
