@@ -23,12 +23,15 @@ JoinedReads::JoinedReads(const Schema& schema, sqlite3* db, std::span<const std:
 }
 
 void JoinedReads::add(const ParsedStatement& s, std::set<Touch>& all) const {
+  if (s.head.tag == "CREATE VIEW" || s.head.tag == "CREATE TRIGGER") return;  // they read when they are used
   std::set<std::string> visited;
   add(s, all, visited);
 }
 
 void JoinedReads::add_trigger(std::string_view name, std::set<Touch>& all) const {
-  if (const auto trigger = triggers_.find(to_lower(name)); trigger != triggers_.end()) add(parse_statement(trigger->second), all);
+  const auto trigger = triggers_.find(to_lower(name));
+  std::set<std::string> visited;
+  if (trigger != triggers_.end()) add(parse_statement(trigger->second), all, visited);
 }
 
 /// A change of a view reads its rows too.
