@@ -91,18 +91,23 @@ passes_checks() {
 	test_cmp "$from.check.out" checked
 }
 
+# is_dump_of NAME FILE: earlier releases printed no seals before their marks.
+is_dump_of() {
+	sed 's|/\*ddb\*/||g' "$2" | test_cmp "$1.sql" -
+}
+
 # Upkeep would bind their old definitions anew, and so change the dump.
 for database in "$stored"/*.tar.zst "$stored"/undecided/*.tar.zst; do
 	[ -e "$database" ] || continue
 	unpack "$database"
 	if [ ! -s "$name/oracles" ]; then
 		test_expect_success "$name, in one process" '
-			ddb-dump --data "$name" >now && test_cmp "$name.sql" now &&
+			ddb-dump --data "$name" >now && is_dump_of "$name" now &&
 			ddb-route --data "$name" -c "CREATE TABLE added (a); INSERT INTO added VALUES (1)" && ddb-dump --data "$name" -t added | grep "INTO added"
 		'
 	else
 		test_expect_success "$name, with servers" '
-			serve "$name" -A && ddb-dump >now && test_cmp "$name.sql" now && passes_checks &&
+			serve "$name" -A && ddb-dump >now && is_dump_of "$name" now && passes_checks &&
 			ddb-route -c "CREATE TABLE added (a); INSERT INTO added VALUES (1)" && cluster_down && rm -r "$name"
 		'
 	fi
@@ -112,7 +117,7 @@ for backup in "$stored"/backups/*.tar.zst; do
 	[ -e "$backup" ] || continue
 	unpack "$backup"
 	test_expect_success "$name is restored" '
-		ddb-backup restore "$name" --data "$name.restored" && ddb-dump --data "$name.restored" >now && test_cmp "$name.sql" now
+		ddb-backup restore "$name" --data "$name.restored" && ddb-dump --data "$name.restored" >now && is_dump_of "$name" now
 	'
 done
 
