@@ -17,6 +17,17 @@ void add_items(const SyntaxNode& source, Side& side) {
     if (inner->is(NodeKind::source)) add_items(*inner, side);
 }
 
+/// SQLite does not resolve a part of WITH that nothing reads. It is certainly such a part if its name is that of no relation in the statement.
+bool is_in_unread_part(const ParsedStatement& s, const SyntaxNode& node) {
+  for (const SyntaxNode* above = node.parent; above != nullptr; above = above->parent) {
+    if (!above->is(NodeKind::common_table)) continue;
+    const std::string name = s.name(above->token);
+    const auto names_it = [&](const SyntaxNode& one) { return one.is_relation() && same_name(s.name(one.token), name); };
+    if (std::ranges::none_of(s.tree().nodes(), names_it)) return true;
+  }
+  return false;
+}
+
 class JoinedColumns {
  public:
   explicit JoinedColumns(Resolver& names) : s_{names.statement()}, columns_{names.columns()} {}
@@ -99,7 +110,7 @@ std::vector<JoinedColumn> joined_columns(Resolver& names) {
   DDB_ASSERT(names.statement().tree().root() != nullptr);
   JoinedColumns found{names};
   for (const SyntaxNode& node : names.statement().tree().nodes())
-    if (node.is(NodeKind::from)) found.add_joins(node);
+    if (node.is(NodeKind::from) && !is_in_unread_part(names.statement(), node)) found.add_joins(node);
   return std::move(found.all);
 }
 

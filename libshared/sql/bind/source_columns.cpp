@@ -129,7 +129,7 @@ ColumnList SourceColumns::of_temporary(const std::string& name) {
 
 std::vector<std::string> SourceColumns::shown_by_function(const SyntaxNode& call) const {
   sqlite3* const db = resolver_.relations().temporary;
-  if (db == nullptr) return {};
+  if (db == nullptr || call.token != call.span.first) return {};  // the PRAGMA would prefer a temporary table of that name
   return texts_of_column(db, "PRAGMA table_info(" + quote_name(s_.name(call.token)) + ")", 1);
 }
 

@@ -219,6 +219,11 @@ TEST_CASE_FIXTURE(Town, "SE9: rights on some columns show no others, whatever th
   CHECK(run(*ada, "SELECT own FROM guess JOIN secret USING (what)") == no_secret);
   CHECK(run(*ada, "SELECT own FROM guess NATURAL JOIN secret") == no_secret);
   CHECK(run(*ada, "SELECT a.street FROM house AS a JOIN (SELECT id FROM house) AS b USING (id) WHERE a.id = 1") == "Elm\n");
+  const std::string with = "WITH w AS (SELECT 1 FROM guess JOIN house USING (rent)) ";
+  CHECK(run(*ada, with + "SELECT 1") == "1\n");
+  for (const char* const reader :
+       {"SELECT * FROM w", "SELECT 1 IN w", "SELECT 1 IN W()", "SELECT * FROM 'w'", ", x AS (SELECT * FROM w) SELECT * FROM x"})
+    CHECK_MESSAGE(run(*ada, with + reader).starts_with("Error"), reader);
   CHECK(run(*ada, "WITH secret(rent) AS (VALUES (900)) SELECT own FROM guess JOIN secret USING (rent)") == "x\n");
   CHECK(run(*ada, "SELECT id FROM house NATURAL JOIN (VALUES (\"rent\"), (900))") == no_house);
   CHECK(run(*ada, "SELECT count(*) FROM house NATURAL JOIN (SELECT 'Elm' AS street)") == "1\n");
@@ -233,6 +238,11 @@ TEST_CASE_FIXTURE(Town, "SE9: rights on some columns show no others, whatever th
       CHECK(run(*ada, "SELECT g.rent FROM v, house JOIN guess AS g USING (rent)") == no_house);
       CHECK(run(*ada, "SELECT g.rent FROM (SELECT * FROM v), house JOIN guess AS g USING (rent)") == no_house);
     }
+  }
+  SUBCASE("a temporary table has the name of a function") {
+    CHECK(test::script(*mayor, "CREATE TABLE pair (k, value); GRANT SELECT (k) ON pair TO ada").empty());
+    CHECK(run(*ada, "CREATE TEMP TABLE json_each(x)").empty());
+    CHECK(run(*ada, "SELECT count(*) FROM pair NATURAL JOIN main.json_each('[900]')").starts_with("Error"));
   }
   SUBCASE("a temporary view joins by a column") {
     CHECK(run(*ada, "CREATE TEMP VIEW hit AS SELECT 1 AS one FROM guess JOIN house USING (rent)").empty());
