@@ -8,6 +8,7 @@
 
 #include "migrate/changes.hpp"
 #include "migrate/match.hpp"
+#include "migrate/row_security.hpp"
 #include "migrate/trace.hpp"
 
 namespace ddb::migrate {
@@ -119,6 +120,7 @@ Result<Difference> difference(const Schema& before, const std::vector<Migration>
     if (auto done = (*trace)->run(migration.up); !done) return std::unexpected(done.error());
   auto matched = match(before, **trace);
   if (!matched) return std::unexpected(matched.error());
+  if (auto secure = check_row_security(before, matched->schema, **trace); !secure) return std::unexpected(secure.error());
   Difference difference;
   difference.changes = changes_between(before, *matched, [&](const std::string& name) { return (*trace)->touched(name); });
   for (const auto& [place, what] : (*trace)->hidden())

@@ -24,6 +24,7 @@
 #include "sql/change/add_primary_key.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema/twin_names.hpp"
+#include "sql/schema_text/policy_names.hpp"
 
 namespace ddb::pg::define {
 
@@ -133,10 +134,16 @@ class Dialect {
         add(changes, action.operand, action.is_conditional);
       }
     }
+    const sql::Table* const table = text_.schema().find_table(changes.table.name);
     AlterCommand command = changes.take();
-    for (AlterCommand::Action& action : command.actions)
+    for (AlterCommand::Action& action : command.actions) {
       if (const auto key = rebuilds ? sql::parse_add_primary_key(action.sql) : std::nullopt)
         action.sql = fmt::format("ALTER TABLE {} REBUILD ADD {}", sql::quote_name(key->table), key->constraint);
+      // Policies follow only a rename that the action states.
+      const auto rename = table != nullptr ? sql::ColumnRename::of(sql::parse_statement(action.sql)) : std::nullopt;
+      if (const sql::Column* const column = rename ? table->find_column(rename->from) : nullptr)
+        action.renamed = column->name, action.renamed_to = rename->to;
+    }
     return command;
   }
 

@@ -121,6 +121,11 @@ struct ShadowCatalog::Impl {
     stand_ins.reset();
     auto after = read_schema(db->get(), schema, table_made(ddl));
     if (!after) return after;
+    // The trigger that stands for a policy names a column that no table needs. SQLite would rename it there too.
+    const auto is_lost = [&](const auto& entry) { return after->triggers.contains(after->trigger_id(entry.second.trigger)); };
+    if (s.head.kind == StatementKind::alter && std::ranges::any_of(schema.policies, is_lost))
+      return fail(SqlState::feature_not_supported, "this rename would end the row-level security of table " + table_defined(s),
+                  "add a column with the new name, copy the values, and drop the old one");
     // CREATE TABLE AS and the rows of above: the shadow stays empty.
     for (const auto& [id, table] : after->tables) {
       if (table.text || (schema.tables.contains(id) && !samples.contains(table.name))) continue;

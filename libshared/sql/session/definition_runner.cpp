@@ -10,6 +10,7 @@
 #include "sql/change/add_primary_key.hpp"
 #include "sql/read/virtual_table.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/policy_names.hpp"
 #include "sql/schema_text/stored_names.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
@@ -37,6 +38,21 @@ const Table* table_extended_by(const ParsedStatement& s, const Schema& schema) {
   const ObjectDescriptor made = ObjectDescriptor::decode(s.head.object.back(), s.text);
   const auto* const query = std::get_if<MaterializedQuery>(&made.object);
   return query != nullptr ? schema.find_table(query->table) : nullptr;
+}
+
+/// Refuses to rename a column if a policy may have its old name, or mean another column by its new one.
+SqlResult<void> check_policies_of_rename(const ParsedStatement& s, const Table& table, const Schema& schema) {
+  const auto rename = ColumnRename::of(s);
+  if (!rename || table.find_column(rename->from) == nullptr) return {};
+  for (const auto& [id, policy] : schema.policies) {
+    const PolicyNames names{schema, policy, policy.visible + " " + policy.check};
+    if (names.has_column(table, rename->from) || names.has_column(table, rename->to))
+      return std::unexpected(
+          to_sql_error({SqlState::feature_not_supported,
+                        fmt::format("policy {} would not follow the rename of {}.{}", policy.name, table.name, rename->from),
+                        "rename it with psql"}));
+  }
+  return {};
 }
 
 /// The shell's .schema shows them among the user's.
@@ -203,6 +219,8 @@ SqlResult<void> DefinitionRunner::check_form(const ParsedStatement& s) const {
     return std::unexpected(to_sql_error(
         {SqlState::dependent_objects_still_exist,
          fmt::format("cannot drop sequence {}: the DEFAULT of {} draws from it", dropped->name, column), "drop that first"}));
+  if (altered != nullptr && settings_.options.policies == nullptr)
+    if (auto may = check_policies_of_rename(s, *altered, *schema); !may) return may;
   if (altered != nullptr)
     if (auto may = check_beside_postponed(s, *altered); !may) return may;
   // ALTER has forms that SQLite does not know.

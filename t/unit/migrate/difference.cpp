@@ -46,6 +46,36 @@ TEST_CASE("difference: what a rename does to the text of views and triggers is n
   CHECK(lines(between(before, "ALTER TABLE person RENAME name TO surname;")).ends_with("change view names, shared\n"));
 }
 
+TEST_CASE("difference: a migration that would change which rows a role sees is refused") {
+  const auto record = [](const std::string& name, const std::string& literals) {
+    return "CREATE TRIGGER " + name + " AFTER UPDATE OF row_security_note ON person BEGIN SELECT " + literals + "; END;";
+  };
+  const auto policy = [&](const std::string& condition) {
+    return record("p", "'policy', 'own', 'all', 'permissive', '" + condition + "', '', 'public'");
+  };
+  const std::string enabled = record("s", "'enabled'");
+  const std::string before = person + "CREATE TABLE team (name, size);" + enabled + policy("name = current_user");
+  const std::string rebuild =
+      "CREATE TABLE n (id integer primary key, name text not null, age int); INSERT INTO n SELECT * FROM person; DROP TABLE "
+      "person; "
+      "ALTER TABLE n RENAME TO person;";
+  CHECK(refused(before, rebuild).contains("the rebuilt table person would lose its row-level security"));
+  CHECK(refused(before, rebuild + enabled).contains("would lose"));
+  CHECK(lines(between(before, rebuild + enabled + policy("name = current_user"))) == "");
+
+  CHECK(refused(before, "ALTER TABLE person RENAME name TO login;")
+            .contains("policy own would not follow the rename of person.name"));
+  CHECK(between(before, "ALTER TABLE person RENAME name TO login; DROP TRIGGER p;" + policy("login = current_user"))
+            .after.policies.size() == 2);
+  CHECK(between(before, "ALTER TABLE person RENAME age TO years; ALTER TABLE team RENAME name TO title;").changes.size() == 2);
+  const std::string reading = person + "CREATE TABLE team (name, size);" + enabled + policy("age IN (SELECT size FROM team)");
+  CHECK(refused(reading, "ALTER TABLE team RENAME size TO members;").contains("the rename of team.size"));
+  CHECK(refused(reading, "ALTER TABLE team RENAME TO crew;").contains("the rename of team"));
+
+  CHECK(refused(before, "ALTER TABLE person ADD row_security_note; ALTER TABLE person RENAME row_security_note TO n;")
+            .contains("this rename would end the row-level security of table person"));
+}
+
 TEST_CASE("difference: row-level security stays with a table that is renamed, or rebuilt and secured again") {
   const std::string secure = "CREATE TRIGGER s AFTER UPDATE OF row_security_note ON person BEGIN SELECT 'enabled'; END;";
   const auto renamed = between(person + secure, "ALTER TABLE person RENAME TO human;");

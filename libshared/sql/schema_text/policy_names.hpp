@@ -1,0 +1,41 @@
+// Which tables and columns a policy may name. Its conditions are texts in PostgreSQL's dialect, so only that layer can make them follow
+// a rename. The others refuse one, because the old name could come to mean another column, and so show other rows.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "sql/parse/head.hpp"
+#include "sql/parse/schema.hpp"
+
+namespace ddb::sql {
+
+/// ALTER TABLE t RENAME [COLUMN] from TO to
+struct ColumnRename {
+  std::string from, to;
+
+  /// nullopt: it is another statement.
+  static std::optional<ColumnRename> of(const ParsedStatement& s);
+};
+
+/// Searches the text for whole words, also within literals, so it errs towards yes.
+class PolicyNames {
+ public:
+  /// `conditions`: one or both of the policy's.
+  PolicyNames(const Schema& schema, const Policy& policy, std::string_view conditions);
+
+  bool has_table(const Table& table) const { return has(table.identity.name); }
+  bool has_column(const Table& table, std::string_view column) const {
+    return has(column) && (sees_any_table_ || table.id == own_table_ || has_table(table));
+  }
+
+ private:
+  bool has(std::string_view name) const;
+
+  std::string text_;  // in lower case
+  uint64_t own_table_;
+  bool sees_any_table_ = false;  // through a view, or as a partition's policy
+};
+
+}  // namespace ddb::sql
