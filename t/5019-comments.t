@@ -100,7 +100,7 @@ test_expect_success 'nor the import or the batches of an earlier shell; the same
 '
 
 test_expect_success 'a client of PostgreSQL is warned, and may set the PRAGMA' '
-	create="CREATE TABLE dialect (a, CHECK (/* not valid */ a > 0))" &&
+	create="CREATE TABLE dialect (a, CHECK (/* not valid */ a GLOB 1))" &&
 	sql -c "$create" 2>err && grep "looks like one of ddb.s marks" err && ddb-route -c ".schema dialect" >got && ! grep -F "/*ddb*/" got &&
 	sql -c "DROP TABLE dialect" -c "PRAGMA unsealed_marks = ON" -c "$create" 2>err && test_cmp /dev/null err &&
 	ddb-route -c ".schema dialect" | grep -F "/*ddb*//* not valid */"

@@ -168,7 +168,7 @@ Planned<Operator> Scope::bind_detached(const Source& source, Values& values) {
   const SyntaxNode* const query = source.query_node();
   if (item.is(NodeKind::nested_join)) return std::unexpected("it has a join in parentheses");
   if (query == nullptr && !source.is_list) return std::unexpected(fmt::format("{} is no ordinary table", source.label));
-  if (!names.is_closed(item)) return std::unexpected("a source depends on the rows of another");
+  if (!names.is_closed(item)) return std::unexpected("a source depends on the rows of another");  // RP2
   if (query != nullptr && query->child(NodeKind::order_by) != nullptr && block_.order.empty() &&
       !planning_.facts.has_groups(select_))
     return std::unexpected("it may rely on the order of a subquery");
