@@ -9,9 +9,9 @@ namespace ddb::sql {
 
 namespace {
 
-using Side = std::vector<const SyntaxNode*>;  // the items of its sources
+using JoinSide = std::vector<const SyntaxNode*>;  // the items of its sources
 
-void add_items(const SyntaxNode& source, Side& side) {
+void add_items(const SyntaxNode& source, JoinSide& side) {
   if (!source[0].is(NodeKind::nested_join)) return side.push_back(&source[0]);
   for (const SyntaxNode* const inner : source[0][0].children)
     if (inner->is(NodeKind::source)) add_items(*inner, side);
@@ -36,9 +36,9 @@ class JoinedColumns {
     // Beside a right join, and within parentheses, a merged column may be computed from all sources that have it.
     const bool takes_first =
         !s_.tree().may_have(from.span, [](const SyntaxNode& one) { return one.keeps_right || one.is(NodeKind::nested_join); });
-    Side left;
+    JoinSide left;
     for (size_t i = 0; i < from.children.size(); i += 2) {
-      Side right;
+      JoinSide right;
       add_items(from[i], right);
       if (i > 0 && from[i - 1].is_natural) add_common(left, right), add_common(right, left);
       if (const SyntaxNode* const names = from[i].child(NodeKind::names))
@@ -78,13 +78,13 @@ class JoinedColumns {
     return is_listed && columns_.of(item).is_declared;
   }
 
-  void add_named(const Side& side, std::string_view name, bool takes_first) {
+  void add_named(const JoinSide& side, std::string_view name, bool takes_first) {
     for (const SyntaxNode* const item : side)
       if (add(*item, name) && takes_first) return;
   }
 
   /// Adds the columns of one side that the other may have too.
-  void add_common(const Side& side, const Side& other) {
+  void add_common(const JoinSide& side, const JoinSide& other) {
     for (const SyntaxNode* const item : side) {
       if (!is_stored(*item)) continue;
       const ColumnList& list = columns_.of(*item);

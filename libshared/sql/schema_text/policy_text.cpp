@@ -19,7 +19,7 @@ constexpr std::string_view policy_event = "UPDATE OF row_security_note ON";
 /// By Policy::Kind. They are stored.
 constexpr std::array<std::string_view, 3> policy_kind_words{"policy", "enabled", "forced"};
 /// The places of the literals in the trigger's body.
-enum PolicyLiteral : uint8_t { kind_at, name_at, command_at, permissive_at, visible_at, check_at, roles_at };
+enum PolicyLiteral : uint8_t { kind_at, policy_name_at, command_at, permissive_at, visible_at, check_at, roles_at };
 
 /// To SQLite a partition is a view.
 std::string policy_trigger_text(const Policy& policy, std::string_view table, bool on_view) {
@@ -121,7 +121,7 @@ std::optional<Policy> policy_in(const Trigger& trigger) {
   Policy policy{.id = trigger.id, .trigger = trigger.name, .kind = static_cast<Policy::Kind>(word - policy_kind_words.begin())};
   if (policy.is_switch()) return policy;
   if (texts.size() <= roles_at) return std::nullopt;
-  policy.name = texts[name_at];
+  policy.name = texts[policy_name_at];
   policy.command = texts[command_at];
   policy.permissive = texts[permissive_at] == "permissive";
   policy.visible = texts[visible_at];

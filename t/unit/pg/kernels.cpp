@@ -358,7 +358,7 @@ TEST_CASE("sort keys: each is computed once") {
   pg::MemoizedOrder order{std::make_unique<Reversed>(keys)};
   std::vector<std::string> texts;
   for (int i = 1000; i < 2000; ++i) texts.push_back(std::to_string(i));
-  std::ranges::sort(texts, [&](const auto& a, const auto& b) { return order.compare(a, b) < 0; });
+  std::ranges::sort(texts, [&](const auto& a, const auto& b) { return std::is_lt(order.compare(a, b)); });
   CHECK(texts[1] == "1100");
   CHECK(keys <= 2000);  // earlier tests may have left the memo almost full
   keys = 0;

@@ -87,6 +87,7 @@ std::string stored_facts(sql::Session& session) {
 }
 
 // Each space is a gap between tokens.
+// NOLINTBEGIN(bugprone-suspicious-missing-comma): long statements take several lines
 const Texts in_sqlite{
     "CREATE TABLE n ( id INTEGER PRIMARY KEY AUTOINCREMENT , a INT DEFAULT ( 3 ) CHECK ( a > 0 ) , b AS ( a + 1 ) , UNIQUE ( a ) "
     ")",
@@ -126,6 +127,7 @@ const Texts in_postgres{
     "CREATE RULE n AS ON DELETE TO t DO ALSO ( DELETE FROM p ; DELETE FROM p WHERE id == 1 )",
     "CREATE POLICY n ON t USING ( a > 0 )",
     "ALTER TABLE t ADD COLUMN c int DEFAULT ( 3 ) CHECK ( c > 0 )"};
+// NOLINTEND(bugprone-suspicious-missing-comma)
 
 constexpr size_t all_gaps = SIZE_MAX;
 

@@ -19,7 +19,7 @@ std::shared_ptr<Plan> found(PlanCache& cache, const PlanCache::Key& key) {
 
 TEST_CASE("plan cache: a plan serves only its role and its view paths, and one run at a time") {
   PlanCache cache;
-  const ViewPaths paths{{ViewPath{}}}, equal = paths, other{};
+  const ViewPaths paths{{ViewPath{}}}, equal{{ViewPath{}}}, other{};
   const auto plain = new_plan(), through_view = new_plan(), inner = new_plan();
   cache.keep({"q", 1, nullptr}, plain);
   cache.keep({"q", 1, &paths}, through_view);

@@ -159,8 +159,6 @@ TEST_CASE("descriptors: copies and threads share one, until the text changes") {
   CHECK(object_as<EnumDescriptor>(view)->labels.at(0) == "sad");
 }
 
-}  // namespace ddb::sql
-
 TEST_CASE("descriptors: a policy is read from its printed trigger as it was") {
   AwkwardTexts text;
   for (int i = 0; i < 100; ++i) {
@@ -180,3 +178,5 @@ TEST_CASE("descriptors: a policy is read from its printed trigger as it was") {
     REQUIRE(schema.triggers.empty());
   }
 }
+
+}  // namespace ddb::sql
