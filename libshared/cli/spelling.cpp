@@ -19,7 +19,8 @@ std::string case_folded(std::string name) {
 
 /// Letters to add, drop, change or swap with the next one, to make one of the other.
 size_t edit_distance(std::string_view a, std::string_view b) {
-  std::vector<size_t> before, last, row(b.size() + 1);
+  std::vector<size_t> before, last;
+  std::vector<size_t> row(b.size() + 1);
   std::iota(row.begin(), row.end(), size_t{0});
   for (size_t i = 1; i <= a.size(); ++i) {
     before = std::exchange(last, row);

@@ -11,6 +11,7 @@
 #include "sql/access/owners.hpp"
 #include "sql/access/policies.hpp"
 #include "sql/access/scopes.hpp"
+#include "sql/bind/sources.hpp"
 #include "sql/parse/schema_memo.hpp"
 #include "sql/read/generate_series.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
