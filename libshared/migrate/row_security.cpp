@@ -63,6 +63,12 @@ Result<void> check_row_security(const sql::Schema& before, const sql::Schema& af
   for (const auto& [id, was] : before.tables)
     if (after.tables.contains(id) && !trace.schema().tables.contains(id))
       if (auto kept = check_rebuilt(before, after, was, trace); !kept) return kept;
+  // A rename of the column that a policy's trigger names makes an ordinary trigger of it.
+  for (const auto& [id, policy] : before.policies)
+    if (const auto trigger = after.triggers.find(id); trigger != after.triggers.end())
+      return refuse_for_policies(trace.touched(trigger->second.table),
+                                 "this would end the row-level security of table " + trigger->second.table,
+                                 "keep the name of its column row_security_note");
   for (const auto& [id, policy] : before.policies)
     if (auto follows = policy.is_switch() ? Result<void>{} : check_renames(before, after, policy, trace); !follows)
       return follows;

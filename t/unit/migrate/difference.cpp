@@ -73,7 +73,7 @@ TEST_CASE("difference: a migration that would change which rows a role sees is r
   CHECK(refused(reading, "ALTER TABLE team RENAME TO crew;").contains("the rename of team"));
 
   CHECK(refused(before, "ALTER TABLE person ADD row_security_note; ALTER TABLE person RENAME row_security_note TO n;")
-            .contains("this rename would end the row-level security of table person"));
+            .contains("would end the row-level security of table person"));
 }
 
 TEST_CASE("difference: row-level security stays with a table that is renamed, or rebuilt and secured again") {
