@@ -120,7 +120,7 @@ Resolver::Search Resolver::search_sources(const Block& block, const Name& name) 
 }
 
 Resolver::Search Resolver::search_source(const Source& source, const Name& name) {
-  const Search in_doubt{.doubtful = &source, .is_certain = false};
+  Search in_doubt{.doubtful = &source, .is_certain = false};
   if (source.nested != nullptr) {
     const bool is_own_label = same_name(name.label, source.label);
     Search inner = search_sources(*source.nested, is_own_label ? Name{"", "", name.column} : name);

@@ -43,7 +43,7 @@ constexpr auto partial_aggregates = std::to_array<PartialAggregate>({
 Subtree merged_aggregate(std::string_view function, Merging merging, const Subtree& partial,
                          const std::function<Subtree()>& count) {
   using namespace build;
-  const Subtree all = call(function, {partial});
+  Subtree all = call(function, {partial});
   // SQLite's sum of both infinities is NULL, which the merge must not take for a sum without terms.
   const auto unless_lost = [&](Subtree expected, Subtree value) {
     return call("iif", {infix(call("count", {partial}), "=", std::move(expected)), std::move(value), null()});

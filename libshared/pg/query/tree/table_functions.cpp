@@ -25,9 +25,12 @@ namespace {
 struct NamedTable : sql::FallibleTable {
   static std::unique_ptr<NamedTable> connect(void*, const char* name, std::string& declaration) {
     auto table = std::make_unique<NamedTable>();
-    if (std::sscanf(name, "pg_unnest_%d_%d_%" SCNu64, &table->arguments, &table->columns, &table->texts) < 2 &&
-        std::sscanf(name, "pg_lateral_lent_%d", &table->columns) != 1 && std::sscanf(name, "pg_lateral_%d", &table->columns) != 1)
+    // NOLINTBEGIN(bugprone-unchecked-string-to-number-conversion): nine digits cannot overflow, and any mask will do
+    if (std::sscanf(name, "pg_unnest_%9d_%9d_%" SCNu64, &table->arguments, &table->columns, &table->texts) < 2 &&
+        std::sscanf(name, "pg_lateral_lent_%9d", &table->columns) != 1 &&
+        std::sscanf(name, "pg_lateral_%9d", &table->columns) != 1)
       return nullptr;
+    // NOLINTEND(bugprone-unchecked-string-to-number-conversion)
     // For ten rows SQLite builds no index, and a join of two transition tables would take quadratic time.
     if (std::string_view{name}.starts_with(lent_prefix.substr(1))) table->rows = 100;
     declaration = "CREATE TABLE " + std::string{name};
