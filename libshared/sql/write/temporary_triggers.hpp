@@ -40,7 +40,8 @@ class TemporaryTriggers {
 
   /// Reads the definitions, and drops what stages have made of them. Between statements.
   Result<void> fit(const std::shared_ptr<const Schema>& schema);
-  /// The last fit() schema with these triggers; any other as it is. NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter)
+  /// Returns the schema of the last fit() with these triggers, and any other schema as it is.
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the result is valid as long as the argument is
   const Schema& over(const Schema& schema) const { return &schema == base_.get() ? *with_triggers_ : schema; }
   bool any() const { return base_ != nullptr; }
   /// The temporary tables and views that have some.
