@@ -7,9 +7,11 @@
 #include <set>
 
 #include "sql/change/add_primary_key.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/group_request.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/rewrite/rewriter.hpp"
+#include "sql/rewrite/stage_trigger.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_versions.hpp"

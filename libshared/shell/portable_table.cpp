@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "sql/parse/edits.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/sqlite_error.hpp"
 #include "sql/rewrite/rewriter.hpp"

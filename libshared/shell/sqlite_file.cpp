@@ -9,6 +9,7 @@
 #include <array>
 
 #include "shell/temporary_file.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/row/program_collations.hpp"

@@ -71,10 +71,10 @@ Result<std::unique_ptr<Session>> Session::open(env::Kv& kv, Catalog& catalog, co
 // Statements.
 
 SqlResult<StatementResult> Session::execute(std::string_view sql, std::span<const Parameter> parameters, RowSink& sink,
-                                            StatementOptions options) {
+                                            StatementOptions options, const ParsedStatement* parsed) {
   const auto watched = impl_->watch(sql);
   Delivery delivery{sink};
-  auto result = impl_->dispatcher.execute({sql, parameters, nullptr, options}, delivery);
+  auto result = impl_->dispatcher.execute({sql, parameters, parsed, options}, delivery);
   impl_->charge_memory();
   return result;
 }
@@ -89,10 +89,11 @@ SqlResult<StatementResult> Session::execute(std::string_view sql) {
 }
 
 SqlResult<void> Session::start_query(std::string_view sql, std::span<const Parameter> parameters,
-                                     const std::shared_ptr<PausingRows>& rows, StatementOptions options) {
+                                     const std::shared_ptr<PausingRows>& rows, StatementOptions options,
+                                     const ParsedStatement* parsed) {
   const auto watched = impl_->watch(sql);
   impl_->charge_memory();
-  return impl_->dispatcher.start_query({sql, parameters, nullptr, options}, rows);
+  return impl_->dispatcher.start_query({sql, parameters, parsed, options}, rows);
 }
 
 Result<FragmentSummary> Session::run_fragment(const QueryFragment& fragment, Timestamp read_ts, FragmentSink& sink) {
@@ -109,8 +110,9 @@ void Session::go_on() {
 
 SqlResult<Session::Description> Session::describe(std::string_view sql) { return describe_through(sql, nullptr); }
 
-SqlResult<Session::Description> Session::describe_through(std::string_view sql, const ViewPaths* paths) {
-  const ParsedStatement s = parse_statement(sql);
+SqlResult<Session::Description> Session::describe_through(std::string_view sql, const ViewPaths* paths, const ParsedStatement* parsed) {
+  std::optional<ParsedStatement> own;
+  const ParsedStatement& s = parsed != nullptr ? *parsed : own.emplace(parse_statement(sql));
   auto columns = impl_->dispatcher.describe(s, paths);
   impl_->charge_memory();
   if (!columns) return std::unexpected(columns.error());

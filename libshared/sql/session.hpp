@@ -29,6 +29,7 @@ class StatementWatcher;
 class WriteTurn;
 struct DefaultsEdit;
 struct FragmentSummary;
+struct ParsedStatement;
 struct QueryFragment;
 struct Restatement;
 struct Schema;
@@ -52,12 +53,13 @@ class Session {
 
   /// Runs exactly one statement, with or without its semicolon (split_statements cuts a script).
   virtual SqlResult<StatementResult> execute(std::string_view sql, std::span<const Parameter> parameters, RowSink& sink);
-  /// The same with options, which a session at another gateway cannot take.
-  SqlResult<StatementResult> execute(std::string_view sql, std::span<const Parameter> parameters, RowSink& sink, StatementOptions options);
+  /// The same with options, which a session at another gateway cannot take. `parsed`, here and below: `sql` with its tree, if the caller has that.
+  SqlResult<StatementResult> execute(std::string_view sql, std::span<const Parameter> parameters, RowSink& sink, StatementOptions options,
+                                     const ParsedStatement* parsed = nullptr);
   /// Runs a query until `rows` has enough. The others come by go_on(), or all at once before anything else is done with the session.
   /// Outside a transaction the query has its own until it ends.
   SqlResult<void> start_query(std::string_view sql, std::span<const Parameter> parameters, const std::shared_ptr<PausingRows>& rows,
-                              StatementOptions options = {});
+                              StatementOptions options = {}, const ParsedStatement* parsed = nullptr);
   /// Until it has enough again: of the query that was started last, if it waits.
   void go_on();
   /// The same for statements whose rows nobody wants.
@@ -75,7 +77,7 @@ class Session {
   };
   virtual SqlResult<Description> describe(std::string_view sql);
   /// The same with StatementOptions::view_paths, which may be nullptr.
-  SqlResult<Description> describe_through(std::string_view sql, const ViewPaths* paths);
+  SqlResult<Description> describe_through(std::string_view sql, const ViewPaths* paths, const ParsedStatement* parsed = nullptr);
   /// A statement has called a function or a trigger, so execute() and describe() are nested in it (write/routines.hpp). They cannot end the
   /// transaction then. BEGIN keeps that open behind the statement, which definitions need.
   bool is_running() const;

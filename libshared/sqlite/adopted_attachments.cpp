@@ -6,6 +6,7 @@
 
 #include "sql/bind/database_names.hpp"
 #include "sql/bind/sources.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/row/query.hpp"
@@ -83,11 +84,9 @@ sql::SqlResult<void> run_attached(Connection& attachment, const std::string& sql
 /// The value of an argument of ATTACH or DETACH, in which a bare name means itself.
 sql::SqlResult<std::string> argument_of(const Statement& statement, const sql::ParsedStatement& s, sql::TokenSpan span) {
   if (span.last == span.first + 1 && s.is_name(span.first) && !s.is(span.first, "NULL")) return s.name(span.first);
-  sql::Edits edits{s.text};
-  sql::number_parameters(s, edits);
+  const std::string numbered = sql::with_parameters(s.text, [](size_t) { return ""; });
   sqlite3* const outer = statement.connection.outer();
-  const auto query =
-      sql::Query::prepare(outer, "SELECT " + edits.apply(s.tokens[span.first].offset, s.tokens[span.last - 1].end()));
+  const auto query = sql::Query::prepare(outer, "SELECT " + std::string{sql::parse_statement(numbered).cut(span)});
   if (!query) return last_error_of(outer);
   for (int i = 0; i < query->parameters(); ++i)
     query->bind(i + 1, codec::to_view(statement.arguments[static_cast<size_t>(i)].value));

@@ -6,6 +6,7 @@
 #include "sql/bind/database_names.hpp"
 #include "sql/bind/relation_names.hpp"
 #include "sql/bind/sources.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/node_search.hpp"
 #include "sql/parse/text_definition.hpp"
 #include "sql/read/virtual_table.hpp"
@@ -179,9 +180,8 @@ std::optional<Trouble> check(Connection& connection, std::string_view text, bool
 }
 
 std::string numbered(const sql::ParsedStatement& statement, sql::TokenSpan span) {
-  sql::Edits edits{statement.text};
-  sql::number_parameters(statement, edits);
-  return edits.apply(statement.tokens[span.first].offset, statement.tokens[span.last - 1].end());
+  const std::string whole = sql::with_parameters(statement.text, [](size_t) { return ""; });
+  return std::string{sql::parse_statement(whole).cut(span)};
 }
 
 /// nullopt: the statement has no form that copies rows.

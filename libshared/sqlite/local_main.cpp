@@ -4,6 +4,7 @@
 
 #include "sql/bind/database_names.hpp"
 #include "sql/bind/sources.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sqlite/connection.hpp"

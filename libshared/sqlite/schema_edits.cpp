@@ -5,6 +5,7 @@
 #include <set>
 
 #include "sql/bind/relation_names.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/parse/text_definition.hpp"

@@ -5,19 +5,24 @@
 #include "sql/bind/resolver.hpp"
 #include "sql/condition/comparison.hpp"
 #include "sql/parse/assignments.hpp"
+#include "sql/parse/change_clauses.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/read/pushdown.hpp"
 #include "sql/rewrite/decimal_results.hpp"
 #include "sql/rewrite/explicit_collations.hpp"
+#include "sql/rewrite/read_names.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/rewrite/row_lists.hpp"
+#include "sql/rewrite/sqlite_bugs.hpp"
+#include "sql/rewrite/stage_trigger.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/key_order_text.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
+#include "sql/tree/parameters.hpp"
 #include "sql/tree/replacements.hpp"
 
 using namespace ddb;
@@ -58,14 +63,14 @@ std::vector<Bytes> statements(std::string_view text, size_t piece) {
 
 void check_dml(const ParsedStatement& s, const Schema& schema) {
   const Table* table = schema.find_table(s.head.dml.table);
-  if (table == nullptr) return;
-  Edits edits{s.text};
-  number_parameters(s, edits);
-  replace_names(s, schema, edits);
-  RewrittenDml dml = rewrite_dml(s, s.head, *table, std::move(edits), Place::top);
-  const std::string text = dml.edits.apply();
-  for (size_t offset = 0; offset <= text.size(); offset += 7) DDB_ASSERT(dml.edits.original_offset(offset) <= s.text.size());
-  (void)rename_target(s, s.head.dml, *table).apply();
+  if (table == nullptr || !ChangeClauses::fits(s, s.head.dml)) return;
+  Replacements changes{s};
+  number_parameters(s, changes);
+  replace_names(s, schema, changes);
+  if (const auto load = move_to_stage(s, s.head, *table, changes, Place::top, {.rows = s.text.size() % 2 == 0})) (void)lay_out(load->query);
+  const size_t size = changes.statement()->text.size();
+  for (const size_t offset : {size_t{0}, size / 2, size}) DDB_ASSERT(changes.written_offset(offset) <= s.text.size());
+  (void)rename_target(s, s.head.dml, *table).statement();
   (void)needs_claims(s.head.dml, *table);
   const auto lifted = lift_literals(s, [](std::string_view) { return 0.5; });
   if (lifted) DDB_ASSERT(lifted->values.size() % lifted->columns == 0);
@@ -106,11 +111,12 @@ void check_tree(const ParsedStatement& s, const Schema& schema) {
   (void)take_apart(s, schema, "totals");
   (void)first_rows_of(s, schema);
   for (const TokenSpan set : set_lists(s, s.head.dml)) (void)set_terms(s, set);
-  Edits edits{s.text};
-  keep_row_lists_whole(s, schema, edits);
-  keep_explicit_collations(s, edits);
-  compare_as_numbers(s, [](std::string_view name) { return name == "a"; }, edits);
-  (void)edits.apply();
+  Replacements remedies{s};
+  keep_row_lists_whole(s, schema, remedies);
+  keep_explicit_collations(s, remedies);
+  avoid_sqlite_bugs(s, schema, remedies);
+  compare_as_numbers(s, [](std::string_view name) { return name == "a"; }, remedies);
+  (void)remedies.statement();
 }
 
 void check_statement(std::string_view text) {

@@ -16,53 +16,40 @@
 #include "sql/access/harmless_conditions.hpp"
 #include "sql/bind/scopes.hpp"
 #include "sql/parse/assignments.hpp"
+#include "sql/parse/change_clauses.hpp"
 #include "sql/parse/function_traits.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/parse/node_search.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/read/route.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/view_path.hpp"
+#include "sql/tree/pattern.hpp"
+#include "sql/tree/replacements.hpp"
 
 namespace ddb::pg {
 
 namespace {
 
+namespace build = sql::build;
+using sql::Subtree;
+using Upsert = sql::ChangeClauses::Upsert;
+
 /// What tells the rows of an upsert apart: the columns behind ON CONFLICT, which the role may read anyway, or else the table's key.
-std::string row_identity(const sql::ParsedStatement& s, const sql::UpsertClause& upsert, const sql::Table& table) {
-  const auto is_column = [&](sql::TokenSpan term) { return term.last == term.first + 1 && s.is_identifier(term.first); };
-  if (upsert.key_where.empty() && std::ranges::all_of(sql::split_row(s, upsert.key_terms), is_column))
-    return std::string{s.cut(upsert.key_terms)};
-  std::string key;
-  for (const sql::KeyColumn& part : table.primary_key)
-    key += (key.empty() ? "" : ", ") + sql::quote_name(table.column(part.column)->name);
-  return key.empty() ? "rowid" : key;
-}
-
-std::string qualified_condition(const Partition& partition, const std::string& alias) {
-  sql::Edits edits{partition.condition};
-  const sql::ParsedStatement s = sql::parse_statement(partition.condition);
-  for (const sql::SyntaxNode& node : s.tree().nodes())
-    if (node.is(sql::NodeKind::column)) edits.insert(s.tokens[node.token].offset, sql::quote_name(alias) + ".");
-  return edits.apply();
-}
-
-/// Ends a CASE whose other branch is for the rows of the partition.
-std::string else_outside(const Partition& partition) {
-  const std::string message = "new row for relation \"" + partition.name + "\" violates partition constraint";
-  return fmt::format(" ELSE raise_error({}, '23514') END", sql::quote_text(message));
-}
-
-/// Keeps DO UPDATE from a row of another partition.
-void confine_upsert(const sql::ParsedStatement& s, const sql::UpsertClause& upsert, const Partition& partition,
-                    const std::string& alias, sql::Edits& edits) {
-  const std::string test = "CASE WHEN " + qualified_condition(partition, alias) + " THEN ";
-  if (upsert.where.empty())
-    return edits.insert(s.tokens[upsert.set.last - 1].end(), " WHERE " + test + "1" + else_outside(partition));
-  edits.insert(s.tokens[upsert.where.first].offset, test);
-  edits.insert(s.tokens[upsert.where.last - 1].end(), else_outside(partition));
+build::Subtrees row_identity(const sql::ParsedStatement& s, const Upsert& upsert, const sql::Table& table) {
+  const auto is_column = [&](const sql::SyntaxNode* term) {
+    return term->span.last == term->span.first + 1 && s.is_identifier(term->span.first);
+  };
+  build::Subtrees key;
+  if (upsert.key != nullptr && upsert.key_where == nullptr && std::ranges::all_of(upsert.key->children, is_column)) {
+    for (const sql::SyntaxNode* const term : upsert.key->children) key.emplace_back(s, (*term)[0]);
+    return key;
+  }
+  for (const sql::KeyColumn& part : table.primary_key) key.push_back(build::column({}, table.column(part.column)->name));
+  return key.empty() ? build::Subtrees{build::fill<"rowid">()} : key;
 }
 
 /// Whether a DO UPDATE on the root needs no more of the client than its DO NOTHING: the partition's owner lends the rights, and no policy
@@ -75,72 +62,11 @@ bool lends_update(const sql::Schema& schema, const Partition& partition) {
                      !descriptor_of(root).has_conflict_clause);
 }
 
-/// RETURNING never sees the row that DO NOTHING skips. So a conflict leads to a DO UPDATE that changes nothing, and fails if both
-/// rows are outside of the partition: a unique key need not have the partition key in it.
-void confine_skipping(const sql::ParsedStatement& s, const sql::UpsertClause& upsert, const sql::Schema& schema,
-                      const Partition& partition, const std::string& alias, sql::Edits& edits) {
-  const std::vector<sql::Column>& columns = schema.find_table(partition.root)->columns;
-  const std::string column = sql::quote_name(std::ranges::find(columns, sql::Generated::no, &sql::Column::generated)->name);
-  edits.replace(
-      s.tokens[upsert.action].offset, s.tokens[upsert.action].end(),
-      fmt::format("UPDATE SET {0} = {0} WHERE CASE WHEN ({1} OR {2}) THEN 0{3}", column, qualified_condition(partition, alias),
-                  qualified_condition(partition, "excluded"), else_outside(partition)));
-}
-
-/// Where DO UPDATE would need further rights, the bounds are checked on the given rows, if those are stored as they are.
-void confine_source(const sql::ParsedStatement& s, const sql::Schema& schema, const Partition& partition, sql::Edits& edits) {
-  const sql::DmlHead& head = s.head.dml;
-  const auto is_given = [&](const sql::Column* column) { return is_named(head.column_names, column->name); };
-  const sql::Table& root = *schema.find_table(partition.root);
-  if (head.source.empty() || !head.has_columns || !partition.defaults.empty() ||
-      queries::has_trigger_before_insert(schema, root) ||
-      !std::ranges::all_of(named_columns(partition.condition, root), is_given))
-    return;
-  edits.insert(s.tokens[head.source.first].offset, fmt::format("WITH pg_given({}) AS MATERIALIZED (", s.cut(head.columns)));
-  edits.insert(s.tokens[head.source.last - 1].end(),
-               fmt::format(") SELECT * FROM pg_given WHERE CASE WHEN {} THEN 1{}", partition.condition, else_outside(partition)));
-}
-
-/// SQLite knows no alias in RETURNING.
-void name_parent_in_returning(const sql::ParsedStatement& s, const Partition& partition, sql::Edits& edits) {
-  for (const sql::SyntaxNode& node : s.tree().nodes()) {
-    const size_t label = qualifier_of(node);
-    if (node.span.first < s.head.dml.returning.first || label == sql::SyntaxNode::no_token) continue;
-    if (sql::same_name(s.name(label), s.head.dml.table) && sql::source_named_at(s, label) == nullptr)
-      edits.replace(s.tokens[label].offset, s.tokens[label].end(), sql::quote_name(partition.root));
-  }
-}
-
-/// Has an INSERT name its columns, and give the partition's own DEFAULTs.
-void complete_columns(const sql::ParsedStatement& s, const sql::Table& table, const Partition& partition, sql::Edits& edits) {
-  const sql::DmlHead& head = s.head.dml;
-  const bool gives_all = !head.has_columns && !head.default_values;
-  if (gives_all ? partition.columns.empty() : partition.defaults.empty()) return;
-  std::string names, values;
-  for (const sql::Column& column : table.columns) {
-    const bool has_own = partition.defaults.contains(column.name) && !is_named(head.column_names, column.name);
-    if (gives_all ? column.generated != sql::Generated::no : !has_own) continue;
-    append(names, sql::quote_name(column.name));
-    if (const std::string moment = own_moment(column); !moment.empty()) append(values, moment);
-    else append(values, column.default_sql.empty() ? "NULL" : fmt::format("({})", sql::runnable_default(table, column)));
-  }
-  if (names.empty()) return;
-  const size_t first = std::max(head.target.last, head.alias_clause.last);
-  if (gives_all) return edits.insert(s.tokens[first].offset, "(" + names + ") ");
-  if (head.default_values)
-    return edits.replace(s.tokens[first].offset, s.tokens[first + 1].end(), fmt::format("({}) VALUES ({})", names, values));
-  edits.insert(s.tokens[head.columns.last].offset, ", " + names);
-  for (const sql::TokenSpan row : head.rows) edits.insert(s.tokens[row.last].offset, ", " + values);
-  if (!head.rows.empty()) return;
-  edits.insert(s.tokens[head.source.first].offset, "SELECT *, " + values + " FROM (");
-  edits.insert(s.tokens[head.source.last - 1].end(), ") WHERE 1");
-}
-
 /// Returns the condition of the partition, at or above this one, whose own index an upsert means.
-std::string arbiter_condition(const sql::ParsedStatement& s, const sql::UpsertClause& upsert, const sql::Schema& schema,
+std::string arbiter_condition(const sql::ParsedStatement& s, const sql::SyntaxNode& key_terms, const sql::Schema& schema,
                               const Partition& partition) {
   std::vector<std::string> named;
-  for (const sql::TokenSpan term : sql::split_row(s, upsert.key_terms)) named.push_back(s.name(term.first));
+  for (const sql::SyntaxNode* const term : key_terms.children) named.push_back(s.name(term->span.first));
   for (const Partition& above : ancestors_of(schema, partition)) {
     const sql::Table& table = *schema.find_table(above.name);
     const auto is_listed = [&](const sql::KeyColumn& key) {
@@ -178,8 +104,8 @@ std::string partition_path(const sql::ParsedStatement& s, const sql::Schema& sch
   return paths.add(std::move(path));
 }
 
-/// The comparisons of a change's WHERE that cannot fail, each as " AND ...". A copy of a parameter without a number would be another one.
-std::string harmless_comparisons(const sql::ParsedStatement& s, const sql::Schema& schema) {
+/// The comparisons of a change's WHERE that cannot fail. A copy of a parameter without a number would be another one.
+build::Subtrees harmless_comparisons(const sql::ParsedStatement& s, const sql::Schema& schema) {
   const sql::DmlHead& head = s.head.dml;
   if (s.tree().may_have(head.where, [&](const sql::SyntaxNode& node) { return s.cut(node.span) == "?"; })) return {};
   const sql::HarmlessConditions::Source target{head.target.last - 1, std::max(head.target.last, head.alias_clause.last) - 1};
@@ -194,84 +120,219 @@ std::string harmless_comparisons(const sql::ParsedStatement& s, const sql::Schem
   return sql::HarmlessConditions{s, std::move(tables), is_steady}.of_target(target, head.where);
 }
 
-/// Keeps UPDATE and DELETE to the rows of the partition. Its bounds come first, so that the statement's own condition does not fail for
-/// a row of another one. SQLite may choose another order, so under row-level security a CASE enforces this one (SE14).
-void confine_where(const sql::ParsedStatement& s, const sql::Schema& schema, const Partition& partition, const std::string& alias,
-                   sql::Edits& edits) {
-  const sql::DmlHead& head = s.head.dml;
-  const std::string bounds = qualified_condition(partition, alias);
-  const size_t last = std::max({head.target.last, head.alias_clause.last, head.set.last, head.from.last, head.where.last}) - 1;
-  if (head.where.empty()) return edits.insert(s.tokens[last].end(), " WHERE " + bounds);
-  const bool is_secured =
-      sql::RowSecurity::of(schema, partition.root).enabled || sql::RowSecurity::of(schema, partition.name).enabled;
-  const bool guards = DDB_KEEPS("SE14.partition") && is_secured;
-  const std::string guard = guards ? fmt::format("{} AND CASE WHEN {} THEN", harmless_comparisons(s, schema), bounds) : " AND";
-  edits.insert(s.tokens[head.where.first].offset, fmt::format(" {}{} (", bounds, guard));
-  edits.insert(s.tokens[last].end(), guards ? ") END" : ")");
-}
+/// Turns a change of a partition into one of its root. The changes borrow this object.
+class RootChange {
+ public:
+  RootChange(const sql::ParsedStatement& s, const sql::ChangeClauses& clauses, const sql::Schema& schema,
+             const Partition& partition, sql::Replacements& changes)
+      : s_{s},
+        clauses_{clauses},
+        schema_{schema},
+        partition_{partition},
+        changes_{changes},
+        bounds_{sql::parse_owned(partition.condition)} {}
 
-void turn_to_root(const sql::ParsedStatement& s, const sql::Schema& schema, const Partition& partition, sql::ViewPaths& paths,
-                  sql::Edits& edits) {
-  const bool has_path = sql::path_of_target(s, &paths) != nullptr;
-  const sql::DmlHead& head = s.head.dml;
-  const sql::Table& table = *schema.find_table(partition.name);
-  const std::string alias = head.alias.empty() ? head.table : head.alias;
-  const size_t name_end = s.tokens[head.target.last - 1].end();
-  edits.replace(s.tokens[head.target.first].offset, name_end,
-                sql::quote_name(partition.root) + partition_path(s, schema, table, partition, paths));
-  if (head.alias.empty())
-    edits.insert(has_path ? s.tokens[head.target.last].offset : name_end, " AS " + sql::quote_name(alias) + " ");
-  if (s.head.kind == sql::StatementKind::insert) complete_columns(s, table, partition, edits);
-  if (!head.returning.empty()) name_parent_in_returning(s, partition, edits);
-  const std::vector<sql::UpsertClause> upserts = sql::upsert_clauses(s, head);
-  for (const sql::UpsertClause& upsert : upserts) {
-    if (!upsert.set.empty()) confine_upsert(s, upsert, partition, alias, edits);
-    else if (lends_update(schema, partition)) confine_skipping(s, upsert, schema, partition, alias, edits);
-    else if (upserts.size() == 1) confine_source(s, schema, partition, edits);
-    if (upsert.key_terms.empty()) continue;
-    // SQLite finds a partial index by its whole condition, and passes over one that the index lacks.
-    const std::string condition = arbiter_condition(s, upsert, schema, partition);
-    const bool has_own = !upsert.key_where.empty();
-    if (has_own) edits.insert(s.tokens[upsert.key_where.first].offset, condition + " AND (");
-    edits.insert(s.tokens[upsert.key.last - 1].end(), has_own ? ")" : " WHERE " + condition);
+  /// Returns the expression that checks a new row.
+  Subtree apply(sql::ViewPaths& paths) {
+    rename_target(paths);
+    if (s_.head.kind == sql::StatementKind::insert) complete_columns();
+    else confine_where();
+    name_root_in_returning();
+    for (const Upsert& upsert : clauses_.upserts) {
+      if (!upsert.assignments.empty()) confine_update(upsert);
+      else if (lends_update(schema_, partition_)) confine_skipping(upsert);
+      else if (clauses_.upserts.size() == 1) confine_source();
+      if (upsert.key != nullptr) name_arbiter(upsert);
+    }
+    return s_.head.kind == sql::StatementKind::erase ? build::integer(0) : if_within(bounds({}), build::integer(0));
   }
-  if (s.head.kind != sql::StatementKind::insert) confine_where(s, schema, partition, alias, edits);
-}
+
+ private:
+  static Subtree root_of(const sql::ParsedStatement& expression, const sql::Replacements& changes) {
+    if (expression.tree().root() != nullptr) return changes.of(*expression.tree().root());
+    return build::fill<"raise_error('an expression of the partition is nested too deeply', '54001')">();
+  }
+  Subtree stored(std::string expression) {
+    const sql::ParsedStatement& parsed = *parsed_.emplace_back(sql::parse_owned(std::move(expression)));
+    return root_of(parsed, sql::Replacements{parsed});
+  }
+
+  /// `label` may be empty.
+  Subtree bounds(std::string_view label) const {
+    sql::Replacements qualified{*bounds_};
+    for (const sql::SyntaxNode& node : bounds_->tree().nodes())
+      if (!label.empty() && node.is(sql::NodeKind::column))
+        qualified.replace(node, build::column(label, bounds_->name(node.token)));
+    return root_of(*bounds_, qualified);
+  }
+
+  Subtree if_within(const Subtree& condition, const Subtree& value) const {
+    const std::string message = "new row for relation \"" + partition_.name + "\" violates partition constraint";
+    return build::fill<"CASE WHEN _1 THEN _2 ELSE raise_error(_3, '23514') END">(condition, value, build::text(message));
+  }
+
+  /// The mark of a path belongs directly behind the name, before any that the statement has.
+  void rename_target(sql::ViewPaths& paths) {
+    const sql::TokenSpan target = head_.target, alias = head_.alias_clause;
+    const bool has_path = sql::path_of_target(s_, &paths) != nullptr;
+    marks_ = partition_path(s_, schema_, table_, partition_, paths);
+    const size_t begin = s_.tokens[target.last - 1].end(),
+                 end = target.last < s_.tokens.size() ? s_.tokens[target.last].offset : s_.tail;
+    marks_ += has_path || !alias.empty() ? s_.text.substr(begin, end - begin) : " ";
+    if (target.last > target.first + 1) changes_.splice(clauses_.target, {target.first, target.last - 1});
+    changes_.rename(target.last - 1, partition_.root);
+    changes_.splice(clauses_.change, {target.last, std::max(target.last, alias.last)},
+                    {{.text = "AS", .gap = marks_}, build::quoted(alias_)});
+  }
+
+  /// Has an INSERT name its columns, and give the partition's own DEFAULTs.
+  void complete_columns() {
+    const bool gives_all = !head_.has_columns && !head_.default_values;
+    if (gives_all ? partition_.columns.empty() : partition_.defaults.empty()) return;
+    std::vector<std::string> names;
+    build::Subtrees values;
+    for (const sql::Column& column : table_.columns) {
+      const bool has_own = partition_.defaults.contains(column.name) && !is_named(head_.column_names, column.name);
+      if (gives_all ? column.generated != sql::Generated::no : !has_own) continue;
+      names.push_back(column.name);
+      if (!gives_all) values.push_back(default_of(column));
+    }
+    if (names.empty()) return;
+    if (!head_.has_columns) {
+      sql::Replacements::Pieces list{build::symbol("("), {.child = build::names(names), .gap = {}}, build::symbol(")")};
+      if (!gives_all) list.push_back({.child = build::query_of_arm(build::values(values))});
+      return changes_.splice(clauses_.change, {clauses_.end_of_target, clauses_.end_of_target + (gives_all ? 0 : 2)},
+                             std::move(list));
+    }
+    if (clauses_.source == nullptr) return;
+    for (const std::string& name : names) changes_.add_behind(*clauses_.columns->children.back(), build::name(name));
+    if (clauses_.values() == nullptr)
+      return changes_.replace(
+          *clauses_.source, build::fill<"SELECT *, _1 FROM _2 WHERE 1">(values, build::subquery(changes_.of(*clauses_.source))));
+    for (const sql::SyntaxNode* const row : clauses_.values()->children)
+      for (const Subtree& value : values) changes_.add_clause(*row, row->span.last - 1, value);
+  }
+
+  Subtree default_of(const sql::Column& column) {
+    if (std::string moment = own_moment(column); !moment.empty()) return stored(std::move(moment));
+    return column.default_sql.empty() ? build::null() : stored(sql::runnable_default(table_, column));
+  }
+
+  /// SQLite knows no alias in RETURNING.
+  void name_root_in_returning() {
+    for (const sql::SyntaxNode* const node : sql::nodes_within(s_, head_.returning)) {
+      const size_t label = qualifier_of(*node);
+      if (label != sql::SyntaxNode::no_token && sql::same_name(s_.name(label), head_.table) &&
+          sql::source_named_at(s_, label) == nullptr)
+        changes_.rename(label, partition_.root);
+    }
+  }
+
+  /// Keeps DO UPDATE from a row of another partition.
+  void confine_update(const Upsert& upsert) {
+    if (upsert.where != nullptr)
+      return changes_.replace((*upsert.where)[0], if_within(bounds(alias_), changes_.of((*upsert.where)[0])));
+    changes_.add_clause(clauses_.change, upsert.span.last,
+                        build::clause(sql::NodeKind::where, {if_within(bounds(alias_), build::integer(1))}));
+  }
+
+  /// RETURNING never sees the row that DO NOTHING skips. So a conflict leads to a DO UPDATE that changes nothing, and fails if both
+  /// rows are outside of the partition: a unique key need not have the partition key in it.
+  void confine_skipping(const Upsert& upsert) {
+    const std::string& column = std::ranges::find(root_.columns, sql::Generated::no, &sql::Column::generated)->name;
+    const Subtree either = build::parentheses(build::any_of({bounds(alias_), bounds("excluded")}));
+    changes_.splice(clauses_.change, {upsert.action, upsert.action + 1},
+                    {build::word("UPDATE"),
+                     build::word("SET"),
+                     {.child = build::assignment({column}, build::column({}, column))},
+                     build::word("WHERE"),
+                     {.child = build::clause(sql::NodeKind::where, {if_within(either, build::integer(0))})}});
+  }
+
+  /// Where DO UPDATE would need further rights, the bounds are checked on the given rows, if those are stored as they are.
+  void confine_source() {
+    const auto is_given = [&](const sql::Column* column) { return is_named(head_.column_names, column->name); };
+    if (clauses_.source == nullptr || !head_.has_columns || !partition_.defaults.empty() ||
+        queries::has_trigger_before_insert(schema_, root_) ||
+        !std::ranges::all_of(named_columns(partition_.condition, root_), is_given))
+      return;
+    const Subtree given =
+        build::common_table("pg_given", head_.column_names, changes_.of(*clauses_.source), build::Storage::materialized);
+    changes_.replace(*clauses_.source, build::behind(build::with({given}), build::fill<"SELECT * FROM pg_given WHERE _1">(
+                                                                               if_within(bounds({}), build::integer(1)))));
+  }
+
+  /// SQLite finds a partial index by its whole condition, and passes over one that the index lacks.
+  void name_arbiter(const Upsert& upsert) {
+    const Subtree condition = stored(arbiter_condition(s_, *upsert.key, schema_, partition_));
+    if (upsert.key_where == nullptr)
+      return changes_.add_clause(clauses_.change, upsert.action - 1, build::clause(sql::NodeKind::where, {condition}));
+    changes_.replace((*upsert.key_where)[0], build::all_of({condition, changes_.of((*upsert.key_where)[0])}));
+  }
+
+  /// Keeps UPDATE and DELETE to the rows of the partition. Its bounds come first, so that the statement's own condition does not fail for
+  /// a row of another one. SQLite may choose another order, so under row-level security a CASE enforces this one (SE14).
+  void confine_where() {
+    const Subtree within = bounds(alias_);
+    if (clauses_.where == nullptr)
+      return changes_.add_clause(clauses_.change, clauses_.end_of_body, build::clause(sql::NodeKind::where, {within}));
+    const bool is_secured =
+        sql::RowSecurity::of(schema_, partition_.root).enabled || sql::RowSecurity::of(schema_, partition_.name).enabled;
+    const bool guards = DDB_KEEPS("SE14.partition") && is_secured;
+    const Subtree own = changes_.of((*clauses_.where)[0]);
+    build::Subtrees terms{within};
+    if (guards) terms.append_range(harmless_comparisons(s_, schema_));
+    terms.push_back(guards ? build::case_when(within, own) : own);
+    changes_.replace((*clauses_.where)[0], build::all_of(std::move(terms)));
+  }
+
+  const sql::ParsedStatement& s_;
+  const sql::ChangeClauses& clauses_;
+  const sql::Schema& schema_;
+  const Partition& partition_;
+  sql::Replacements& changes_;
+  const sql::StatementPtr bounds_;
+  const sql::DmlHead& head_{s_.head.dml};
+  const std::string& alias_{head_.alias.empty() ? head_.table : head_.alias};
+  const sql::Table& table_{*schema_.find_table(partition_.name)};
+  const sql::Table& root_{*schema_.find_table(partition_.root)};
+  std::vector<sql::StatementPtr> parsed_;  // what stored() has lent
+  std::string marks_;                      // behind the target's name
+};
 
 }  // namespace
 
-SqlResult<std::optional<CheckedChange>> checked_change(std::string_view sql, const sql::Schema& schema,
-                                                       const sql::ViewPaths* given) {
-  const sql::ParsedStatement s = sql::parse_statement(sql);
+std::optional<CheckedChange> checked_change(const sql::ParsedStatement& s, const sql::Schema& schema,
+                                            const sql::ViewPaths* given) {
   if (s.head.kind == sql::StatementKind::explain && s.head.explained < s.tokens.size()) {
     const auto route = sql::find_route(s);
-    const size_t begin = route ? sql.size() - route->sql.size() : s.tokens[s.head.explained].offset;
-    auto inner = checked_change(sql.substr(begin), schema, given);
-    if (inner && *inner) (*inner)->sql.insert(0, sql.substr(0, begin)), (*inner)->is_explained = true;
+    const size_t begin = route ? s.text.size() - route->sql.size() : s.tokens[s.head.explained].offset;
+    auto inner = checked_change(sql::parse_statement(s.text.substr(begin)), schema, given);
+    if (inner)
+      inner->statement = sql::parse_owned(std::string{s.text.substr(0, begin)}.append(inner->statement->text)),
+      inner->is_explained = true;
     return inner;
   }
   const sql::DmlHead& head = s.head.dml;
   const sql::Table* const table = schema.find_table(head.table);
-  if (table == nullptr) return std::nullopt;
-  sql::Edits edits{sql};
+  const auto partition = table != nullptr ? Partition::find(schema, head.table) : std::nullopt;
+  const bool may_repeat_rows = table != nullptr && !head.upsert.empty() && head.rows.size() != 1;
+  if ((!partition && !may_repeat_rows) || !sql::ChangeClauses::fits(s, head))
+    return std::nullopt;  // the session refuses what does not fit
+  const sql::ChangeClauses clauses{s, head};
+  sql::Replacements changes{s};
   sql::ViewPaths paths = given != nullptr ? *given : sql::ViewPaths{};
-  std::vector<std::string> checks;
-  const auto upserts = head.rows.size() != 1 ? sql::upsert_clauses(s, head) : std::vector<sql::UpsertClause>{};
-  if (!std::ranges::all_of(upserts, &sql::TokenSpan::empty, &sql::UpsertClause::set))
-    checks.push_back("pg_affects(" + row_identity(s, upserts.front(), *table) + ")");
-  const auto partition = Partition::find(schema, head.table);
-  if (partition) {
-    turn_to_root(s, schema, *partition, paths, edits);
-    const bool deletes = s.head.kind == sql::StatementKind::erase;
-    checks.push_back(deletes ? "0" : "CASE WHEN " + partition->condition + " THEN 0" + else_outside(*partition));
+  std::optional<RootChange> of_root;
+  std::optional<Subtree> check;
+  if (partition) check = of_root.emplace(s, clauses, schema, *partition, changes).apply(paths);
+  if (may_repeat_rows && !clauses.assignment_lists().empty()) {
+    const Subtree affects = build::call("pg_affects", row_identity(s, clauses.upserts.front(), *table));
+    check = check ? build::infix(affects, "+", *check) : affects;
   }
-  if (checks.empty()) return std::nullopt;
-  const size_t end = !head.returning.empty()     ? head.returning.last
-                     : !head.order_limit.empty() ? head.order_limit.first
-                                                 : s.tokens.size();
-  edits.insert(s.tokens[end - 1].end(),
-               fmt::format("{} {}", head.returning.empty() ? " RETURNING" : ",", fmt::join(checks, " + ")));
-  return CheckedChange{edits.apply(), partition ? partition->id : 0, partition && partition->ignores_keys,
+  if (!check) return std::nullopt;
+  if (clauses.returning != nullptr) changes.add_behind(*clauses.returning->children.back(), build::result(*check));
+  else changes.add_clause(clauses.change, clauses.end_of_body, build::results({*check}));
+  return CheckedChange{changes.statement(), partition ? partition->id : 0, partition && partition->ignores_keys,
                        paths.all.empty() ? nullptr : std::make_shared<const sql::ViewPaths>(std::move(paths))};
 }
 

@@ -6,17 +6,15 @@
 
 #include <cstdint>
 #include <optional>
-#include <string>
-#include <string_view>
 
-#include "pg/type/error.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/parse/statement_options.hpp"
+#include "sql/tree/statement_writer.hpp"
 
 namespace ddb::pg {
 
 struct CheckedChange {
-  std::string sql;
+  sql::StatementPtr statement;
   uint64_t partition = 0;     // the id of the one that the client has named; zero: none
   bool ignores_keys = false;  // as that partition does
   std::shared_ptr<const sql::ViewPaths> view_paths = {};
@@ -25,7 +23,7 @@ struct CheckedChange {
 
 /// Of an INSERT, UPDATE or DELETE in SQLite's words, or its EXPLAIN.
 /// nullopt: it needs no check. `schema`: with partitions as tables.
-SqlResult<std::optional<CheckedChange>> checked_change(std::string_view sql, const sql::Schema& schema,
-                                                       const sql::ViewPaths* given = nullptr);
+std::optional<CheckedChange> checked_change(const sql::ParsedStatement& s, const sql::Schema& schema,
+                                            const sql::ViewPaths* given = nullptr);
 
 }  // namespace ddb::pg

@@ -10,6 +10,7 @@
 #include "pg/parse/tree.hpp"
 #include "pg/translate/definition_source.hpp"
 #include "pg/translate/reading.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg::commands {

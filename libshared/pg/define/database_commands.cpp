@@ -7,6 +7,7 @@
 #include "pg/type/extensions.hpp"
 #include "sql/access/password.hpp"
 #include "sql/parse/access_statement.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg::commands {

@@ -9,6 +9,7 @@
 #include "pg/define/definition_readers.hpp"
 #include "pg/parse/source_text.hpp"
 #include "pg/translate/fixed_moments.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::define {

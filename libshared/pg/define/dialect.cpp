@@ -22,6 +22,7 @@
 #include "pg/type/namespaces.hpp"
 #include "pg/type/values.hpp"
 #include "sql/change/add_primary_key.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/policy_names.hpp"

@@ -8,6 +8,7 @@
 #include "pg/define/names.hpp"
 #include "pg/define/text.hpp"
 #include "sql/numbering/sequence.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema_text/create_text.hpp"

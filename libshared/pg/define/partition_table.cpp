@@ -14,6 +14,7 @@
 #include "pg/type/defaults.hpp"
 #include "pg/type/types.hpp"
 #include "sql/numbering/sequence.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/identities.hpp"

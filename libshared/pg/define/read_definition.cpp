@@ -16,6 +16,7 @@
 #include "pg/define/trigger.hpp"
 #include "pg/parse/layout.hpp"
 #include "pg/parse/respelling.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg {

@@ -18,6 +18,7 @@
 #include "pg/translate/binding.hpp"
 #include "pg/translate/expression_words.hpp"
 #include "pg/type/list_text.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/alter_table.hpp"

@@ -18,6 +18,7 @@
 #include "pg/translate/fixed_moments.hpp"
 #include "pg/type/list_text.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg::commands {

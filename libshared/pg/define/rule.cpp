@@ -9,6 +9,7 @@
 #include "pg/parse/layout.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/list_text.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/partition_tree.hpp"
 #include "sql/write/trigger_body.hpp"

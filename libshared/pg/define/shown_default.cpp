@@ -8,6 +8,7 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/bind/sources.hpp"
 #include "sql/numbering/sequence.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/written_names.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema/twin_names.hpp"

@@ -19,6 +19,7 @@
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
+#include "sql/parse/edits.hpp"
 
 namespace ddb::pg {
 

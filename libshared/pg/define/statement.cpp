@@ -15,16 +15,19 @@ queries::Written::Head parsed_head(std::string_view sql) {
 
 }  // namespace
 
-Statement::Statement(std::string_view source, queries::Written made, Command what)
+Statement::Statement(std::string_view source, sql::StatementPtr parsed, queries::Written made, Command what)
     : text{source},
       written{std::move(made)},
       command{std::move(what)},
       head{written.head ? *written.head : parsed_head(sql())},
       kind{head.kind},
-      table_functions{TableFunctions::called_by(sql())} {}
+      table_functions{parsed ? TableFunctions::called_by(*parsed) : TableFunctions::called_by(sql())},
+      parsed_{std::move(parsed)} {}
 
 std::shared_ptr<Statement> Statement::of(std::string_view text, queries::Written written) {
-  return std::shared_ptr<Statement>{new Statement{text, std::move(written), SqlCommand{}}};
+  sql::StatementPtr parsed = std::exchange(written.parsed, nullptr);
+  if (parsed && parsed->text != written.sql) parsed = nullptr;  // it has got an EXPLAIN or an AS OF
+  return std::shared_ptr<Statement>{new Statement{text, std::move(parsed), std::move(written), SqlCommand{}}};
 }
 
 std::shared_ptr<Statement> Statement::of_sql(std::string_view sql, std::vector<NamedKind> columns) {
@@ -32,7 +35,7 @@ std::shared_ptr<Statement> Statement::of_sql(std::string_view sql, std::vector<N
 }
 
 std::shared_ptr<Statement> Statement::of_command(std::string_view text, Command command) {
-  return std::shared_ptr<Statement>{new Statement{text, {.sql = std::string{text}}, std::move(command)}};
+  return std::shared_ptr<Statement>{new Statement{text, nullptr, {.sql = std::string{text}}, std::move(command)}};
 }
 
 SqlResult<void> Statement::may_lock(sql::Session& session) const {

@@ -74,11 +74,18 @@ struct Statement {
   bool has_modifying_ctes() const { return !written.modifying_ctes.empty(); }
   /// It runs as several statements of the SQL session.
   bool has_steps() const { return has_modifying_ctes() || written.merge || written.calls; }
+  /// sql() with its tree, which is parsed again if it has been taken.
+  sql::StatementPtr parsed() const { return parsed_ ? parsed_ : sql::parse_owned(sql()); }
+  /// The same, for the first to have it planned. A tree takes twenty times the memory of its text, so it is not kept.
+  /// nullptr: there is none, or no longer.
+  sql::StatementPtr take_parsed() const { return std::move(parsed_); }
   /// An error whose place is one in sql() gets that of the same word in the text.
   SqlError placed(SqlError error) const;
 
  private:
-  Statement(std::string_view source, queries::Written made, Command what);
+  Statement(std::string_view source, sql::StatementPtr parsed, queries::Written made, Command what);
+
+  mutable sql::StatementPtr parsed_;
 };
 
 }  // namespace ddb::pg

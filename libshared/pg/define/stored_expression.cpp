@@ -20,6 +20,7 @@
 #include "pg/translate/fixed_moments.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/node_search.hpp"
 #include "sql/row/query.hpp"

@@ -56,7 +56,7 @@ bool near_miss(bool if_exists, SqlState sqlstate, const std::string& kind, std::
 /// The relation or type that only a query would take this name for; empty: none.
 std::string nearly_named(std::string_view space, std::string_view name, const Reading& reading) {
   const sql::Schema& schema = reading.schema;
-  const std::string stored = DefinitionSource{"", schema, reading.path}.existing(space, name);
+  const std::string stored = NameResolver{schema, reading.path}.relation(space, name);
   const std::string actual = sql::stored_spelling(schema, stored);
   if (actual.empty() && !sql::find_sequence(schema, sql::quote_name(stored))) return {};
   const bool is_found = !space.empty() || is_searched(actual.empty() ? stored : actual, reading) ||

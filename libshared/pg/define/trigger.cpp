@@ -15,6 +15,7 @@
 #include "pg/query/tree/walk.hpp"
 #include "pg/translate/temporary_names.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/partition_tree.hpp"

@@ -20,6 +20,7 @@
 #include "pg/type/collation.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/parse/edits.hpp"
 
 namespace ddb::pg::commands {
 

@@ -22,6 +22,7 @@
 #include "sql/catalog/stored_access.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/access_statement.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg {

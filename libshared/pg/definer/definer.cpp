@@ -9,6 +9,7 @@
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/access/rights.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/policy_text.hpp"

@@ -12,6 +12,7 @@
 #include "pg/parse/folding.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/domains.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {

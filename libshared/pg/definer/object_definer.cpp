@@ -21,6 +21,7 @@
 #include "pg/type/identifier.hpp"
 #include "pg/type/list_text.hpp"
 #include "sql/numbering/sequence.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/comments.hpp"
 #include "sql/schema_text/index_descriptor.hpp"

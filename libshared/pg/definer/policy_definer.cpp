@@ -15,6 +15,7 @@
 #include "pg/translate/view_source.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/numbering/sequence.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/row_security.hpp"
 

@@ -18,6 +18,7 @@
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/bind/sources.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema/schema_part.hpp"
 #include "sql/schema_text/object_descriptor.hpp"

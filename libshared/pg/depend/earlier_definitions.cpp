@@ -14,6 +14,7 @@
 #include "pg/translate/view_source.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"

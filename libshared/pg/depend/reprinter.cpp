@@ -19,6 +19,7 @@
 #include "pg/translate/view_source.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/identifier.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/identities.hpp"
 #include "sql/schema_text/policy_text.hpp"

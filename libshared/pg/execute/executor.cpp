@@ -193,16 +193,17 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
   options.gives_keys = statement.written.gives_keys;
   connection_->only_under(state_.locks.lease());
   transaction_.note_statement();
+  const sql::StatementPtr parsed = statement.take_parsed();
   auto result = [&]() -> SqlResult<sql::StatementResult> {
-    if (changes) return execute_change(statement.sql(), parameters, rows, options, statement.head.upserts);
+    if (changes) return execute_change(statement.sql(), parameters, rows, options, statement.head.upserts, parsed.get());
     const bool may_pause = statement.kind == StatementKind::select && !statement.locks();
     if (const auto owned = may_pause ? rows.weak_from_this().lock() : nullptr) {
       if (!connection_->in_transaction()) owned->take_all();  // a portal ends with its transaction
-      if (auto started = connection_->start_query(statement.sql(), parameters, owned, options); !started)
+      if (auto started = connection_->start_query(statement.sql(), parameters, owned, options, parsed.get()); !started)
         return std::unexpected(started.error());
       return sql::StatementResult{.kind = statement.kind, .tag = "SELECT", .rows = rows.sent()};
     }
-    if (!explains) return connection_->execute(statement.sql(), parameters, rows, options);
+    if (!explains) return connection_->execute(statement.sql(), parameters, rows, options, parsed.get());
     if (!statement.written.shows_plan) return execute_change(statement.sql(), parameters, rows, options);
     PlanLines lines{rows};
     return execute_change(statement.sql(), parameters, lines, options);
@@ -231,21 +232,22 @@ SqlError Executor::told(const Statement& statement, SqlError error) {
 }
 
 SqlResult<sql::StatementResult> Executor::execute_change(const std::string& sql, std::span<const sql::Parameter> parameters,
-                                                         sql::RowSink& rows, sql::StatementOptions options, bool may_upsert) {
-  const auto checked = planner_.with_checks(sql, may_upsert, options.view_paths.get());
-  if (!checked) return std::unexpected(checked.error());
-  if (!*checked) return connection_->execute(sql, parameters, rows, options);
+                                                         sql::RowSink& rows, sql::StatementOptions options, bool may_upsert,
+                                                         const sql::ParsedStatement* parsed) {
+  const auto checked = planner_.with_checks(sql, parsed, may_upsert, options.view_paths.get());
+  if (!checked) return connection_->execute(sql, parameters, rows, options, parsed);
   WithoutLastColumn shown{rows};
-  options.partition = (*checked)->partition;
+  options.partition = checked->partition;
   options.skips_rules |= options.partition != 0;  // it runs on the root, whose rules are not the partition's
-  options.view_paths = (*checked)->view_paths;
-  if ((*checked)->ignores_keys && !switches_.told().of_keys) {
+  options.view_paths = checked->view_paths;
+  if (checked->ignores_keys && !switches_.told().of_keys) {
     const auto grants = schemas_.with_temporaries()->access;
     const auto waived =
         switches_.tell_session({.of_keys = true, .by = grants ? grants->owner_of(options.partition) : sql::everybody});
     if (!waived) return std::unexpected(waived.error());
   }
-  auto done = connection_->execute((*checked)->sql, parameters, (*checked)->is_explained ? rows : shown, options);
+  auto done = connection_->execute(checked->statement->text, parameters, checked->is_explained ? rows : shown, options,
+                                   checked->statement.get());
   if (!done) done.error().position.reset();
   return done;
 }

@@ -37,7 +37,8 @@ class Executor : private ExecutorUses {
                                               Receiver& rows, sql::StatementOptions options = {});
   /// INSERT, UPDATE or DELETE with its checks.
   SqlResult<sql::StatementResult> execute_change(const std::string& sql, std::span<const sql::Parameter> parameters,
-                                                 sql::RowSink& rows, sql::StatementOptions options, bool may_upsert = false);
+                                                 sql::RowSink& rows, sql::StatementOptions options, bool may_upsert = false,
+                                                 const sql::ParsedStatement* parsed = nullptr);
   /// SQL that the client did not write, so errors have no position.
   SqlResult<void> execute_own(const std::string& sql, sql::StatementOptions options = {});
 

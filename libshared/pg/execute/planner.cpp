@@ -239,7 +239,8 @@ SqlResult<void> Planner::describe(Statement& statement) {
     sql = *std::move(rest);
   }
   if (auto ordered = ParametersInOrder::of(sql)) sql = std::move(ordered->sql);
-  auto description = describe_sql(sql, statement.written.view_paths.get());
+  const sql::StatementPtr parsed = statement.take_parsed();
+  auto description = describe_sql(sql, statement.written.view_paths.get(), sql == statement.sql() ? parsed.get() : nullptr);
   if (!description) return std::unexpected(statement.placed(description.error()));
   statement.columns = std::move(description->columns);
   if (is_silent_call(statement) || statement.written.merge) statement.columns->clear();
@@ -360,19 +361,20 @@ SqlResult<void> Planner::check_sources(const Statement& statement) {
   return check_populated(statement.sql(), *connection_->present_schema(), strictness);
 }
 
-SqlResult<std::optional<CheckedChange>> Planner::with_checks(const std::string& sql, bool may_upsert,
-                                                             const sql::ViewPaths* paths) {
+std::optional<CheckedChange> Planner::with_checks(const std::string& sql, const sql::ParsedStatement* parsed, bool may_upsert,
+                                                  const sql::ViewPaths* paths) {
   const auto schema = schemas_.with_temporaries();
-  return schemas_.has_partitions() || may_upsert ? checked_change(sql, *schema, paths) : std::nullopt;
+  if (!schemas_.has_partitions() && !may_upsert) return std::nullopt;
+  return parsed != nullptr ? checked_change(*parsed, *schema, paths) : checked_change(sql::parse_statement(sql), *schema, paths);
 }
 
-SqlResult<sql::Session::Description> Planner::describe_sql(const std::string& sql, const sql::ViewPaths* paths) {
-  const auto checked = schemas_.has_partitions() ? with_checks(sql, false, paths) : std::nullopt;
-  if (!checked) return std::unexpected(checked.error());
-  auto described =
-      connection_->describe_through(*checked ? (*checked)->sql : sql, *checked ? (*checked)->view_paths.get() : paths);
-  if (*checked && !(*checked)->is_explained && described) described->columns.pop_back();
-  if (*checked && !described) described.error().position.reset();
+SqlResult<sql::Session::Description> Planner::describe_sql(const std::string& sql, const sql::ViewPaths* paths,
+                                                           const sql::ParsedStatement* parsed) {
+  const auto checked = schemas_.has_partitions() ? with_checks(sql, parsed, false, paths) : std::nullopt;
+  if (!checked) return connection_->describe_through(sql, paths, parsed);
+  auto described = connection_->describe_through(checked->statement->text, checked->view_paths.get(), checked->statement.get());
+  if (!described) described.error().position.reset();
+  else if (!checked->is_explained) described->columns.pop_back();
   return described;
 }
 

@@ -61,13 +61,15 @@ class Planner {
   /// Likewise. 55000, under ddb.strict: the statement reads a materialized view that has not been populated.
   SqlResult<void> check_sources(const Statement& statement);
   /// A change with the checks of define/checked_change.hpp; nullopt: it needs none.
-  SqlResult<std::optional<CheckedChange>> with_checks(const std::string& sql, bool may_upsert, const sql::ViewPaths* paths);
+  std::optional<CheckedChange> with_checks(const std::string& sql, const sql::ParsedStatement* parsed, bool may_upsert,
+                                           const sql::ViewPaths* paths);
 
  private:
   std::shared_ptr<const sql::Schema> schema_for(std::string_view text);
   SqlResult<std::shared_ptr<Statement>> read_explained_execute(std::string_view text, size_t at);
   SqlResult<std::shared_ptr<Statement>> planned(std::string_view text, std::vector<uint32_t> types);
-  SqlResult<sql::Session::Description> describe_sql(const std::string& sql, const sql::ViewPaths* paths = nullptr);
+  SqlResult<sql::Session::Description> describe_sql(const std::string& sql, const sql::ViewPaths* paths = nullptr,
+                                                    const sql::ParsedStatement* parsed = nullptr);
 
   const SessionState& state_;
   SqlConnection& connection_;

@@ -32,7 +32,8 @@ std::string unnamed_key(const std::vector<uint32_t>& types, std::string_view tex
 /// nullptr: a number in it may mean something else than a parameter would.
 std::shared_ptr<Statement> SharedStatements::make(const ParameterizedStatement& one) {
   auto made = planner_.read(one.text, std::vector<uint32_t>(one.numbers.size(), oid::int4)).value_or(nullptr);
-  if (!made || !made->is_sql() || !planner_.describe(*made)) return nullptr;
+  if (!made || !made->is_sql() || has_partial_index(*made->parsed(), *shared_schema_) || !planner_.describe(*made))
+    return nullptr;
   const auto is_whole = [](uint32_t type) { return type == oid::int4 || type == oid::int8; };
   const bool whole = made->parameter_types.size() == one.numbers.size() && std::ranges::all_of(made->parameter_types, is_whole);
   return whole && made->unused_parameters == 0 ? std::move(made) : nullptr;
@@ -78,7 +79,7 @@ std::shared_ptr<Statement> SharedStatements::find(std::string_view text, std::ve
   auto found = shared_.find(one->text);
   if (found == shared_.end()) {
     if (!repeats(one->text)) return nullptr;
-    found = shared_.emplace(one->text, has_partial_index(one->text, *shared_schema_) ? nullptr : make(*one)).first;
+    found = shared_.emplace(one->text, make(*one)).first;
   }
   const std::shared_ptr<Statement>& statement = found->second;
   if (!statement) return nullptr;

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "pg/parse/scan.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/rewrite/rewriter.hpp"

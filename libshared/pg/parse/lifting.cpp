@@ -5,6 +5,7 @@
 #include <ranges>
 
 #include "pg/parse/scan.hpp"
+#include "sql/bind/relation_names.hpp"
 
 namespace ddb::pg {
 
@@ -76,10 +77,9 @@ bool is_last_number(const Tokens& tokens, size_t i) {
   return out;
 }
 
-bool has_partial_index(std::string_view statement, const sql::Schema& schema) {
-  return std::ranges::any_of(scan(statement), [&](const Token& token) {
-    const bool name = token.kind == sql::TokenKind::word || token.kind == sql::TokenKind::quoted;
-    const sql::Table* const table = name ? schema.find_table(sql::unquote(statement.substr(token.offset, token.size))) : nullptr;
+bool has_partial_index(const sql::ParsedStatement& statement, const sql::Schema& schema) {
+  return std::ranges::any_of(sql::relation_names(statement), [&](const sql::RelationName& name) {
+    const sql::Table* const table = schema.find_table(statement.name(name.token));
     return table != nullptr && std::ranges::any_of(table->indexes, [](const sql::Index& one) { return !one.where.empty(); });
   });
 }

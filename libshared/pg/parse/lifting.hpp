@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::pg {
@@ -22,8 +23,8 @@ struct ParameterizedStatement {
 /// change the statement's meaning.
 std::optional<ParameterizedStatement> lifted(std::string_view statement);
 
-/// True if it may name a table with a partial index, which serves only a query that has the number itself.
-bool has_partial_index(std::string_view statement, const sql::Schema& schema);
+/// True if the translation names a table with a partial index, which serves only a query that has the number itself.
+bool has_partial_index(const sql::ParsedStatement& statement, const sql::Schema& schema);
 /// True if reading it later may give another statement.
 bool depends_on_time(std::string_view statement);
 

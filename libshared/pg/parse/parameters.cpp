@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "pg/parse/scan.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg {

@@ -8,6 +8,7 @@
 #include "pg/parse/source_text.hpp"
 #include "pg/parse/tree.hpp"
 #include "pg/type/error.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/rewrite/rewriter.hpp"
 

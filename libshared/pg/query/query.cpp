@@ -73,8 +73,8 @@ Written::Head head_of(const Select& statement) {
 }
 
 void print_into(Written& out, const Select& statement, const Slots& slots, bool is_view) {
-  Printed whole = print(statement, slots, is_view);
-  out.sql = std::move(whole.sql), out.parameter_count = whole.parameters;
+  Printed whole = is_view ? print(statement, slots, true) : print_with_tree(statement, slots);
+  out.sql = std::move(whole.sql), out.parsed = std::move(whole.statement), out.parameter_count = whole.parameters;
   if (out.modifying_ctes.empty()) return;
   for (size_t i = 0; i < statement.with.size(); ++i) out.parts.push_back(print_part(statement, i, slots));
   Select rest = statement;

@@ -32,6 +32,7 @@ struct Written {
   };
 
   std::string sql;
+  sql::StatementPtr parsed = {};        // `sql` as it was printed, with its tree; nullptr: the session has to parse it
   std::vector<NamedKind> columns = {};  // that it returns; of an unknown type where only their values tell one
   /// By number from 1, as far as anything tells them. Those of type numeric are bound as text.
   std::map<size_t, uint32_t> parameters = {};

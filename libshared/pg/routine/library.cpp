@@ -27,6 +27,7 @@
 #include "sql/schema_text/identities.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/sqlite_features.hpp"
+#include "sql/tree/replacements.hpp"
 #include "sql/write/typed_values.hpp"
 
 namespace ddb::pg::routines {
@@ -44,12 +45,11 @@ std::unexpected<SqlError> needs_client(const std::string& what) {
 /// In a session of another protocol regexp() is SQLite's, which reads other patterns.
 std::string with_postgres_regexp(const std::string& sql) {
   const sql::ParsedStatement s = sql::parse_statement(sql);
-  sql::Edits edits{sql};
+  sql::Replacements changes{s};
   for (const sql::SyntaxNode& node : s.tree().nodes())
     if (node.is(sql::NodeKind::call) && s.is(node.token, "regexp"))
-      edits.replace(s.tokens[node.token].offset, s.tokens[node.token].end(),
-                    sql::quote_name(std::string{sql::postgres_function_prefix} + "regexp"));
-  return edits.apply();
+      changes.rename(node.token, std::string{sql::postgres_function_prefix} + "regexp");
+  return std::string{changes.statement()->text};
 }
 
 /// Has the default settings, and runs only queries and changes.

@@ -12,6 +12,7 @@
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/list_text.hpp"
 #include "sql/bind/sources.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg::routines {

@@ -24,6 +24,7 @@
 #include "pg/type/values.hpp"
 #include "sql/bind/sources.hpp"
 #include "sql/numbering/sequence.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/syntax_tree.hpp"
 
 namespace ddb::pg {

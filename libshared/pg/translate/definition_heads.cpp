@@ -4,6 +4,7 @@
 
 #include "pg/parse/layout.hpp"
 #include "pg/type/identifier.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 

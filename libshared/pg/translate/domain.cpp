@@ -1,6 +1,7 @@
 #include "pg/translate/domain.hpp"
 
 #include "pg/parse/source_text.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/object_descriptor.hpp"

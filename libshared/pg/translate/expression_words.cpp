@@ -8,6 +8,7 @@
 #include "pg/parse/source_text.hpp"
 #include "pg/parse/tree.hpp"
 #include "pg/type/identifier.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/rewrite/rewriter.hpp"

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "pg/translate/reading.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg {

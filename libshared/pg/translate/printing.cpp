@@ -18,6 +18,7 @@
 #include "pg/type/identifier.hpp"
 #include "pg/type/list_text.hpp"
 #include "pg/type/namespaces.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/view_text.hpp"
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "pg/translate/printing.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/rewrite/rewriter.hpp"
 

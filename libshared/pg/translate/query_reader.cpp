@@ -24,6 +24,7 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/bind/effects.hpp"
 #include "sql/bind/relation_names.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/schema_text/mark_seals.hpp"
@@ -56,8 +57,8 @@ SqlResult<Written> unread(const Reading& reading) {
 /// For a change that was not translated.
 Written with_converted_values(Written written, const sql::Schema& schema) {
   const sql::ParsedStatement s = sql::parse_statement(written.sql);
-  if (const sql::Table* const table = schema.find_table(s.head.dml.table))
-    written.sql = sql::with_typed_values(s, s.head.dml, *table).value_or(written.sql);
+  const sql::Table* const table = schema.find_table(s.head.dml.table);
+  if (const auto typed = table != nullptr ? sql::with_typed_values(s, s.head.dml, *table) : nullptr) written.sql = typed->text;
   return written;
 }
 

@@ -23,6 +23,7 @@
 #include "sql/access/rights.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/bind/sources.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/rewrite/rewriter.hpp"

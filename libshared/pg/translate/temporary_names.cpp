@@ -9,6 +9,7 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/bind/relation_names.hpp"
 #include "sql/bind/sources.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/rewrite/rewriter.hpp"

@@ -13,6 +13,7 @@
 #include "pg/translate/temporary_names.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/list_text.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/schema_text/old_definitions.hpp"
 

@@ -6,6 +6,7 @@
 #include "pg/type/types.hpp"
 #include "pg/type/values.hpp"
 #include "pg/type/zone.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/table_descriptor.hpp"

@@ -36,6 +36,7 @@
 #include "sql/schema_text/trigger_descriptor.hpp"
 #include "sql/schema_text/view_path.hpp"
 #include "sql/schema_text/view_text.hpp"
+#include "sql/tree/build.hpp"
 
 namespace ddb::sql {
 
@@ -59,7 +60,13 @@ bool is_for_owner_alone(const Schema& schema, Right right, uint64_t id) {
 }
 
 /// The text after AS in CREATE VIEW.
-std::string executed_query_of(const View& view) { return in_main(ViewText::decode(view.sql).sql); }
+std::string executed_query_of(const View& view) {
+  const StatementPtr query = parse_owned(ViewText::decode(view.sql).sql);
+  if (query->tree().root() == nullptr) return failing_query("view " + view.name + " is nested too deeply");
+  Replacements changes{*query};
+  qualify_by_main(*query, changes);
+  return std::string{changes.statement()->text};
+}
 
 /// The query by which a full-text table reads its external content; empty for other tables.
 std::string content_query_of(const Table* table, const Schema& schema) {
@@ -230,7 +237,7 @@ struct Authorizer::Impl final : Examiner {
     sqlite3_db_config(db->get(), SQLITE_DBCONFIG_ENABLE_TRIGGER, 1, nullptr);
     if (auto extended = extend ? extend(db->get()) : Result<void>{}; !extended) return extended;
     if (auto set = db->run("PRAGMA page_size = 512"); !set) return set;  // each empty table and index takes a page
-    hook.emplace(db->get(), [this](std::string_view sql) { return declare_named(sql); });
+    hook.emplace(db->get(), [this](std::string_view sql, const ParsedStatement*) { return declare_named(sql); });
     for (const std::string& create : own)
       if (auto made = declare(create); !made) return made;
     sqlite3_set_authorizer(db->get(), authorize, this);
@@ -484,7 +491,7 @@ struct Authorizer::Impl final : Examiner {
       // NEW and OLD count as reads of the trigger's table. No policy has filtered the old rows of a view.
       const bool is_unfiltered = schema->find_table(trigger->table) == nullptr && touch.right != Right::insert;
       const std::string on = is_unfiltered ? trigger->table : stage_name(trigger->table);
-      const auto added = is_unfiltered ? Result<std::string>{} : add_stand_in(on, trigger->table);
+      const auto added = is_unfiltered ? Result<std::vector<std::string>>{} : add_stand_in(on, trigger->table);
       auto inside = added ? touched_by_trigger(s, *trigger, on) : std::unexpected(added.error());
       if (!inside) return std::unexpected(to_sql_error(inside.error()));
       const TriggerDescriptor& facts = descriptor_of(*trigger);
@@ -540,7 +547,7 @@ struct Authorizer::Impl final : Examiner {
     const uint64_t owner = grants->owner_of(object);
     return owner == everybody ? Rights{} : Rights::of(*all_roles, grants, owner);
   }
-  Result<std::string> add_stand_in(const std::string& name, const std::string& object) override {
+  Result<std::vector<std::string>> add_stand_in(const std::string& name, const std::string& object) override {
     auto columns = stand_ins.add(*db, name, object);
     is_incomplete |= !columns;
     return columns;
@@ -565,14 +572,15 @@ struct Authorizer::Impl final : Examiner {
 
   /// The accesses of the trigger, as if it were defined on `table`.
   Result<std::set<Touch>> touched_by_trigger(const ParsedStatement& s, const Trigger& trigger, const std::string& table) {
-    Edits edits{s.text};
+    const SyntaxNode* const definition = s.tree().root();
+    if (definition == nullptr) return fail(SqlState::statement_too_complex, "trigger " + trigger.name + " is nested too deeply");
+    Replacements changes{s};
     const TriggerHead head = parse_trigger(s);
-    if (!head.instead_of.empty())
-      edits.replace(s.tokens[head.instead_of.first].offset, s.tokens[head.instead_of.last - 1].end(), "BEFORE");
+    if (!head.instead_of.empty()) changes.splice(*definition, head.instead_of, {build::word("BEFORE")});
     if (const size_t on = head.table.first - 1; !head.columns.empty())  // these may be generated, which no UPDATE can name
-      edits.replace(s.tokens[on - 2 * head.columns.size()].offset, s.tokens[on].offset, {});
-    edits.replace(s.tokens[head.table.first].offset, s.tokens[head.table.last - 1].end(), " main." + quote_name(table));
-    const std::string create = edits.apply(s.tokens.front().offset, s.tokens.back().end());
+      changes.splice(*definition, {on - 2 * head.columns.size(), on});
+    changes.splice(*definition, head.table, {build::word("main"), build::symbol("."), build::quoted(table)});
+    const std::string create = print(changes.of(*definition));
     const std::string column = assignable_column(table);
     replaces = replaces || std::ranges::any_of(trigger_steps(s), is_replace);
     if (auto made = declare(create); !made) return std::unexpected(made.error());
@@ -635,7 +643,7 @@ struct Authorizer::Impl final : Examiner {
   SqlResult<std::vector<Liability>> liabilities_of(const ParsedStatement& s, const ViewPath* path) {
     std::vector<Liability> out{{*self}};
     std::map<std::string, std::pair<size_t, std::string>> meant;  // by lower-case name: the place in `out`, and the relation
-    Edits probe{s.text};
+    Replacements probe{s};
     if (path != nullptr) {
       const DmlHead change = explained_head(s).dml;
       const auto lent = s.tree().root() != nullptr ? follow(*path, s) : deny(change.table, path->uses.front().right);
@@ -655,11 +663,12 @@ struct Authorizer::Impl final : Examiner {
         if (const auto added = add_stand_in(stand_in, name); !added) return std::unexpected(to_sql_error(added.error()));
         meant[to_lower(stand_in)] = {owner ? out.size() : 0, name};
         if (owner) out.push_back({*owner});
-        probe.replace(s.tokens[source.name].offset, s.tokens[source.name].end(),
-                      fmt::format("{}{}", quote_name(stand_in), s.is(source.name + 1, "AS") ? "" : " AS " + quote_name(name)));
+        probe.rename(source.name, stand_in);
+        const SyntaxNode& reader = *s.tree().at(source.name)->parent;
+        if (reader.is(NodeKind::source) && reader.token == SyntaxNode::no_token) probe.add_alias(reader, name);
       }
     }
-    auto all = path != nullptr ? touched_by(probe.apply()) : touched_by(s);
+    auto all = path != nullptr ? touched_by(*probe.statement()) : touched_by(s);
     if (!all) return std::unexpected(to_sql_error(all.error()));
     if (path == nullptr) checked.emplace(s.text, *all);
     add_deletions({s.head}, false, *all);

@@ -34,7 +34,7 @@ struct ViewPaths;
 
 /// A statement with the policies of row-level security in it: see policies.hpp.
 struct Secured {
-  std::string sql = {};
+  std::shared_ptr<const ParsedStatement> statement = {};
   std::string table = {};  // the first whose policies it has, or else a view with security_barrier
   bool has_check = false;  // its last result column only checks the row, and is not for the client
 };

@@ -5,22 +5,25 @@
 #include <string_view>
 #include <vector>
 
-#include "sql/parse/head.hpp"
+#include "sql/tree/subtree.hpp"
 
 namespace ddb::sql {
 
 class ConditionTemplate {
  public:
-  /// `condition` must have a tree. `alias`: of the policy's table in it, as it is written there.
-  ConditionTemplate(const ParsedStatement& condition, std::string_view alias);
+  /// `query`: a SELECT whose only source stands for the policy's table, and whose WHERE is the condition. It must have a tree.
+  explicit ConditionTemplate(StatementPtr query);
 
-  /// Returns the condition with this alias, which must be quoted if it needs that.
-  std::string with_alias(std::string_view alias) const;
+  const ParsedStatement& query() const { return *query_; }
+  /// Returns the condition with this alias. It borrows this object.
+  Subtree with_alias(std::string_view alias) const;
   /// The aliases that the condition defines or uses. Nothing that it must see from outside may have one of them.
   const std::vector<std::string>& labels() const { return labels_; }
 
  private:
-  std::vector<std::string> pieces_;  // the alias stands between each two
+  StatementPtr query_;
+  const SyntaxNode& condition_;
+  std::vector<size_t> own_labels_;  // the tokens that name the policy's table
   std::vector<std::string> labels_;
 };
 

@@ -5,7 +5,8 @@
 
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/schema.hpp"
-#include "sql/rewrite/rewriter.hpp"
+#include "sql/tree/pattern.hpp"
+#include "sql/tree/replacements.hpp"
 
 namespace ddb::sql {
 
@@ -24,7 +25,7 @@ bool is_comparing(const ParsedStatement& s, size_t token) { return s.is_any(toke
 /// One that is not true if a column in it is NULL, so that it also holds for the inner side of an outer join.
 struct HarmlessConditions::Comparison {
   std::vector<size_t> labels = {};  // tokens before the dots of its columns
-  std::vector<TokenSpan> casts = {};
+  std::vector<const SyntaxNode*> casts = {};
 };
 
 HarmlessConditions::HarmlessConditions(const ParsedStatement& s, std::vector<Source> tables,
@@ -80,7 +81,7 @@ bool HarmlessConditions::is_harmless(const SyntaxNode& node, const SyntaxNode& r
   }
 }
 
-std::string HarmlessConditions::of_source(const Source& source, std::string_view alias) const {
+build::Subtrees HarmlessConditions::of_source(const Source& source, std::string_view alias) const {
   const SyntaxNode* const table = s_.tree().at(source.name);
   if (table == nullptr || !table->parent->is(NodeKind::source)) return {};
   const SyntaxNode& reader = *table->parent->parent->parent;
@@ -90,12 +91,13 @@ std::string HarmlessConditions::of_source(const Source& source, std::string_view
   return chosen(source, alias, where, {statement->span.first, where.first});
 }
 
-std::string HarmlessConditions::of_target(const Source& target, TokenSpan where) const {
-  return chosen(target, s_.at(target.alias), where, {});
+build::Subtrees HarmlessConditions::of_target(const Source& target, TokenSpan where) const {
+  return chosen(target, s_.name(target.alias), where, {});
 }
 
 /// `beside`: where the tables are that they may not name.
-std::string HarmlessConditions::chosen(const Source& source, std::string_view alias, TokenSpan where, TokenSpan beside) const {
+build::Subtrees HarmlessConditions::chosen(const Source& source, std::string_view alias, TokenSpan where,
+                                           TokenSpan beside) const {
   const auto is_own = [&](size_t label) { return same_name(s_.name(label), s_.name(source.alias)); };
   const auto is_stored = [&](size_t label) {
     const auto table = labels_.find(to_lower(s_.name(label)));
@@ -103,18 +105,17 @@ std::string HarmlessConditions::chosen(const Source& source, std::string_view al
   };
   const SyntaxNode* const condition = s_.tree().expression(where);
   if (condition == nullptr) return {};
-  std::string out;
+  build::Subtrees out;
   for (const SyntaxNode* const term : condition->operands(NodeKind::conjunction)) {
-    const TokenSpan span = term->span;
     Comparison one;
     if (!is_comparison(*term, one) || std::ranges::none_of(one.labels, is_own) || !std::ranges::all_of(one.labels, is_stored))
       continue;
     // SQLite tests a constant before it reads any row, so no row decides whether a cast fails.
-    for (const TokenSpan cast : one.casts) out.append(" AND typeof(").append(s_.cut(cast)).append(") <> ''");
-    Edits edits{s_.text};
+    for (const SyntaxNode* const cast : one.casts) out.push_back(build::fill<"typeof(_1) <> ''">(Subtree{s_, *cast}));
+    Replacements changes{s_};
     for (const size_t label : one.labels)
-      if (is_own(label)) edits.replace(s_.tokens[label].offset, s_.tokens[label].end(), std::string{alias});
-    out.append(" AND ").append(edits.apply(s_.tokens[span.first].offset, s_.tokens[span.last - 1].end()));
+      if (s_.name(label) != alias && is_own(label)) changes.rename(label, alias);
+    out.push_back(changes.of(*term));
   }
   return out;
 }
@@ -139,7 +140,7 @@ bool HarmlessConditions::takes_operand(const SyntaxNode& node, Comparison& out) 
     return s_.is_identifier(node.span.first) && s_.is_identifier(node.token);
   }
   if (!node.is(NodeKind::call)) return is_given(node);
-  out.casts.push_back(node.span);
+  out.casts.push_back(&node);
   return !node.children.empty() && std::ranges::all_of(node.children, [&](const SyntaxNode* one) { return is_given(*one); }) &&
          is_cast_(s_.at(node.token));
 }

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sql/parse/syntax_tree.hpp"
+#include "sql/tree/build.hpp"
 
 namespace ddb::sql {
 
@@ -27,14 +27,14 @@ class HarmlessConditions {
 
   /// Whether the source is in the outermost SELECT, which has only such conditions.
   bool surround(const Source& source) const;
-  /// Those in the WHERE of the source's query that concern it alone, each as " AND ...", with `alias` for its own.
-  std::string of_source(const Source& source, std::string_view alias) const;
+  /// Those in the WHERE of the source's query that concern it alone, with `alias` for its own.
+  build::Subtrees of_source(const Source& source, std::string_view alias) const;
   /// The same of the table that the statement changes; they may also name its other tables.
-  std::string of_target(const Source& target, TokenSpan where) const;
+  build::Subtrees of_target(const Source& target, TokenSpan where) const;
 
  private:
   struct Comparison;
-  std::string chosen(const Source& source, std::string_view alias, TokenSpan where, TokenSpan beside) const;
+  build::Subtrees chosen(const Source& source, std::string_view alias, TokenSpan where, TokenSpan beside) const;
   bool is_comparison(const SyntaxNode& term, Comparison& out) const;
   bool takes_operand(const SyntaxNode& node, Comparison& out) const;
   bool is_harmless(const SyntaxNode& node, const SyntaxNode& results) const;

@@ -10,20 +10,22 @@
 #include "sql/access/condition_template.hpp"
 #include "sql/access/harmless_conditions.hpp"
 #include "sql/access/policy_roles.hpp"
+#include "sql/access/row_tests.hpp"
 #include "sql/access/rowid_uses.hpp"
 #include "sql/bind/sources.hpp"
-#include "sql/parse/assignments.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/schema_memo.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/syntax_tree.hpp"
-#include "sql/rewrite/rewriter.hpp"
+#include "sql/rewrite/stage_change.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema_text/partition_tree.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/view_path.hpp"
 #include "sql/schema_text/view_text.hpp"
+#include "sql/tree/parameters.hpp"
+#include "sql/tree/pattern.hpp"
 
 namespace ddb::sql {
 
@@ -31,53 +33,48 @@ namespace {
 
 using ReadSource = HarmlessConditions::Source;
 
-/// To SQLite TRUE and FALSE are names first, which a column of a query around them could have.
-std::string without_truth_words(std::string_view text) {
-  const ParsedStatement s = parse_statement(text);
-  Edits edits{text};
-  for (const SyntaxNode& node : s.tree().nodes())
-    if (node.is(NodeKind::literal) && s.is_any(node.token, {"TRUE", "FALSE"}))
-      edits.replace(s.tokens[node.token].offset, s.tokens[node.token].end(), s.is(node.token, "TRUE") ? "1" : "0");
-  return edits.apply();
+/// A stored query as it may stand within any statement. It has no tree if `sql` has none.
+StatementPtr self_contained(std::string sql) {
+  const StatementPtr s = parse_owned(std::move(sql));
+  Replacements changes{*s};
+  qualify_by_main(*s, changes);
+  // To SQLite TRUE and FALSE are names first, which a column of a query around them could have.
+  for (const SyntaxNode& node : s->tree().nodes())
+    if (node.is(NodeKind::literal) && s->is_any(node.token, {"TRUE", "FALSE"}))
+      changes.replace(node, build::integer(s->is(node.token, "TRUE") ? 1 : 0));
+  return changes.statement();
 }
 
 std::string read_stand_in(const std::string& object) { return object + std::string{internal::unindexed_suffix}; }
 
-/// A query that shows the examiner what a condition reads, besides a stand-in for its own row.
-struct ConditionQuery {
-  ConditionQuery(const Table& table, const PolicyReader::Condition& read)
-      : head{fmt::format("SELECT 1 FROM main.{} AS {} WHERE ", quote_name(read_stand_in(table.name)), read.alias)},
-        sql{without_truth_words(in_main(head + read.sql))} {}
-
-  std::string head;  // of `sql`, up to the condition
-  std::string sql;
+/// A condition in a query that shows the examiner what it reads, besides a stand-in for its own row.
+struct ParsedCondition {
+  std::optional<ConditionTemplate> plain{};  // nullopt: it has no tree
+  bool reads_only_own_row = false;           // so it is the same for all roles and statements
 };
 
 /// By the id of the table and the text of the condition.
-using OwnRowConditions = SchemaMemo<std::pair<uint64_t, std::string>, ConditionTemplate, kept_conditions_max>;
+using ParsedConditions = SchemaMemo<std::pair<uint64_t, std::string>, ParsedCondition, kept_conditions_max>;
+/// By the id of the view.
+using ViewQueries = SchemaMemo<uint64_t, ParsedStatement, kept_conditions_max>;
 
-/// One of the conditions that a row has to meet.
-struct RowTest {
-  std::string sql;
-  std::string policy = {};  // its name, if it is a restrictive one
-};
-using RowTests = std::vector<RowTest>;
-
-std::string all_met(const RowTests& tests) {
-  std::string out;
-  for (const RowTest& test : tests) out += fmt::format("{}({})", out.empty() ? "" : " AND ", test.sql);
-  return out;
+/// Keeps SQLite from merging the query into its reader.
+Subtree fenced(build::Select rows) {
+  rows.limit = build::integer(-1), rows.offset = build::integer(0);
+  return build::query(std::move(rows));
 }
 
-/// " WHEN ... THEN <error>" for each. `which`: behind the word "policy".
-std::string violations(const RowTests& tests, const Table& table, std::string_view which = {}) {
-  std::string out;
-  for (const RowTest& test : tests) {
-    const std::string message = fmt::format("new row violates row-level security policy{}{} for table \"{}\"",
-                                            test.policy.empty() ? "" : " \"" + test.policy + "\"", which, table.identity.name);
-    out += fmt::format(" WHEN NOT coalesce({}, 0) THEN raise_error({}, '42501')", test.sql, quote_text(message));
-  }
-  return out;
+/// The tokens of INDEXED BY or NOT INDEXED; empty: the source has neither.
+TokenSpan index_hint_of(const ParsedStatement& s, const SyntaxNode& source) {
+  const size_t first = label_of(source) + 1;
+  return {first, first + (first == source.span.last ? 0 : s.is(first, "INDEXED") ? 3 : s.is(first, "NOT") ? 2 : 0)};
+}
+
+/// A stand-in or a subquery takes the place of the source's table, under its name. Neither has indexes.
+void replace_source(const ParsedStatement& s, const SyntaxNode& source, const Subtree& item, Replacements& changes) {
+  changes.replace(source[0], item);
+  if (source.token == SyntaxNode::no_token) changes.add_alias(source, s.name(source[0].token));
+  if (const TokenSpan hint = index_hint_of(s, source); !hint.empty()) changes.splice(source, hint);
 }
 
 /// Whether a locking clause on the whole query applies to the table at this token. It does not in WITH and in expressions.
@@ -101,14 +98,11 @@ class Securer {
 
   SqlResult<Secured> statement(const ParsedStatement& said, const std::set<Touch>* touched, const Rights& rights) {
     // Conditions are copied, and a parameter without a number would become another one.
-    Edits numbered{said.text};
-    number_parameters(said, numbered);
-    const std::string text = numbered.apply();
-    const auto renumbered = text != said.text ? std::optional{parse_statement(text)} : std::nullopt;
-    const ParsedStatement& s = renumbered ? *renumbered : said;
+    const StatementPtr numbered = with_numbered_parameters(said);
+    const ParsedStatement& s = *numbered;
     const Head head = explained_head(s);
     changed_ = head.dml.table;
-    out_.sql = secured({.s = s, .head = head, .rights = rights}, touched);
+    out_.statement = secured({.s = s, .head = head, .rights = rights}, touched);
     if (out_.table.empty()) out_.table = barrier_;
     out_.has_check = out_.has_check && s.head.kind != StatementKind::explain;
     return error_ ? SqlResult<Secured>{std::unexpect, *std::move(error_)} : std::move(out_);
@@ -177,8 +171,8 @@ class Securer {
     return out;
   }
 
-  /// `known`: what the text touches; nullptr: the examiner has yet to find that.
-  std::string secured(const Text& text, const std::set<Touch>* known = nullptr) {
+  /// `known`: what the text touches; nullptr: the examiner has yet to find that. Returns nullptr after an error.
+  StatementPtr secured(const Text& text, const std::set<Touch>* known = nullptr) {
     require_tree(text.s);
     if (error_) return {};
     const ParsedStatement& s = text.s;
@@ -208,96 +202,103 @@ class Securer {
     const bool restricts_target = is_restricted(of_partition ? &*partition_ : target, of_target.rights);
     const bool fills_view = change.schema.empty() && std::ranges::any_of(touched, changes_it) && is_insert_into_view(text.head);
     const bool replaces_target = restricts_target || lent || fills_view;
-    Edits edits{s.text}, probe = fills_view        ? stand_in_for_view(text)
-                                 : replaces_target ? stand_in_for_target(text, *target)
-                                                   : Edits{s.text};
+    Replacements changes{s}, probe = fills_view        ? stand_in_for_view(text)
+                                     : replaces_target ? stand_in_for_target(text, *target)
+                                                       : Replacements{s};
     for (const ReadSource& source : sources) {
       const auto owner = text.stored ? std::nullopt : examiner_.lent_rights(s, source.name);
       secure_source({s, text.head, owner ? *owner : text.rights, text.stored, owner.has_value(), text.is_locked}, source,
-                    harmless, edits, probe);
+                    harmless, changes, probe);
     }
     if (error_) return {};
-    const std::set<Touch> left = found(examiner_.touched_by(parse_statement(probe.apply())));
+    const std::set<Touch> left = found(examiner_.touched_by(*probe.statement()));
     require(examiner_.check_unrestricted(left, text.rights));
-    if (!replaces_target) return edits.apply();
+    if (!replaces_target) return changes.statement();
     for (const Touch& touch : touched)
       if (changes_it(touch)) require(examiner_.check_triggers(touch, of_target.rights));
-    if (!restricts_target) return edits.apply();
+    if (!restricts_target) return changes.statement();
     const auto reads_it = [&](const Touch& touch) {
       return touch.right == Right::select && same_name(touch.object, stage_name(target->name)) && !touch.column.empty();
     };
     const bool reads = of_partition ? uses.back().right == Right::select : std::ranges::any_of(left, reads_it);
-    secure_change(of_target, *target, reads, harmless.of_target(changed, change.where), edits);
-    return edits.apply();
+    secure_change(of_target, *target, reads, harmless.of_target(changed, change.where), changes);
+    return changes.statement();
   }
 
   // Reading.
 
-  void secure_source(const Text& text, const ReadSource& source, const HarmlessConditions& harmless, Edits& edits, Edits& probe) {
+  void secure_source(const Text& text, const ReadSource& source, const HarmlessConditions& harmless, Replacements& changes,
+                     Replacements& probe) {
     const ParsedStatement& s = text.s;
     const std::string name = s.name(source.name);
     const auto partition = partition_with_policies(name);
     const Table* const table = partition && is_restricted(&*partition, text.rights) ? &*partition : schema_.find_table(name);
     const View* const view = table == nullptr ? schema_.find_view(name) : nullptr;
-    const size_t begin = s.tokens[source.name - (text.stored ? 2 : 0)].offset, end = s.tokens[source.name].end();
+    const SyntaxNode& node = *s.tree().at(source.name)->parent;
     if (view != nullptr ? examiner_.check_unrestricted({{Right::select, name, {}}}, text.rights).has_value()
                         : !is_restricted(table, text.rights)) {
-      if (!text.stored && table != nullptr) edits.insert(begin, "main.");  // it is taken for a table from now on
+      if (!text.stored && table != nullptr) changes.qualify(node[0], "main");  // it is taken for a table from now on
       if (!text.is_lent) return;
       (void)found(examiner_.add_stand_in(read_stand_in(name), name));
-      probe.replace(begin, end, quote_name(read_stand_in(name)));
-      return;
+      return replace_source(s, node, build::table(read_stand_in(name)), probe);
     }
     const std::string& object = table != nullptr ? table->name : view->name;
-    const std::string columns = found(examiner_.add_stand_in(read_stand_in(object), object));
-    const std::string alias = source.alias == source.name ? " AS " + quote_name(name) : "";
-    std::string rows = table != nullptr ? visible_rows(text, source, *table, harmless, rowid_results(s, source, *table, edits))
-                                        : rows_of_view(*view, columns, text.locks(source));
+    const std::vector<std::string> columns = found(examiner_.add_stand_in(read_stand_in(object), object));
+    Subtree rows = table != nullptr ? visible_rows(text, source, *table, harmless, results_of(s, source, *table, changes))
+                                    : rows_of_view(*view, columns, text.locks(source));
     // SE14: the root's policies do not hold for a partition, so its bounds keep the statement from the rows that they hide.
     if (is_barrier_view(view) || (view != nullptr && view->kind() == ObjectKind::partition)) {
       const std::string label = fmt::format("visible_{}", ++names_);
-      rows = fmt::format("SELECT * FROM ({}) AS {} WHERE 1{} LIMIT -1 OFFSET 0", rows, label, harmless.of_source(source, label));
+      build::Select barrier{.results = {build::star()}, .from = build::from(build::subquery(rows), label)};
+      if (const build::Subtrees terms = harmless.of_source(source, label); !terms.empty()) barrier.where = build::all_of(terms);
+      rows = fenced(std::move(barrier));
       barrier_ = view->name;
     }
-    // There the name of the changed table means the changed row, at any depth: see rewrite_dml().
+    // There the name of the changed table means the changed row, at any depth: see move_to_stage().
     const DmlHead& change = text.head.dml;
     if (view != nullptr && !change.returning.empty() && source.name >= change.returning.first)
       cannot("view " + object, "RETURNING cannot read the view");
-    edits.replace(begin, end, fmt::format("({}){}", rows, alias));
-    probe.replace(begin, end, quote_name(read_stand_in(object)) + alias);
+    replace_source(s, node, build::subquery(rows), changes);
+    replace_source(s, node, build::table(read_stand_in(object)), probe);
   }
 
-  /// A subquery has no rowids. Returns the results that give them to the statement as columns, each behind a comma.
-  std::string rowid_results(const ParsedStatement& s, const ReadSource& source, const Table& table, Edits& edits) {
+  /// A subquery has no rowids, so it gives them to the statement as columns behind those of the table.
+  build::Subtrees results_of(const ParsedStatement& s, const ReadSource& source, const Table& table, Replacements& changes) {
     const RowidUses uses{s, source.name, table};
-    if (uses.names().empty()) return {};
-    if (table.identity.kind == ObjectKind::partition || !uses.hide_from_stars(edits))
+    if (!uses.names().empty() && (table.identity.kind == ObjectKind::partition || !uses.hide_from_stars(changes)))
       cannot("table " + table.name, "the statement needs its rowids: give it a primary key");
-    std::string out;
-    for (const std::string& name : uses.names()) out += fmt::format(", {0} AS {0}", name);
-    return out;
+    build::Subtrees results{build::star()};
+    for (const std::string& name : uses.names()) results.push_back(build::result(build::fill<"_1">(build::word(name)), name));
+    return results;
   }
 
-  std::string visible_rows(const Text& text, const ReadSource& source, const Table& table, const HarmlessConditions& harmless,
-                           const std::string& rowids) {
+  Subtree visible_rows(const Text& text, const ReadSource& source, const Table& table, const HarmlessConditions& harmless,
+                       const build::Subtrees& results) {
     const std::string alias = fmt::format("visible_{}", ++names_);
     if (same_name(alias, changed_)) cannot("table " + table.name, "a policy needs the name " + alias);
     RowTests tests = tests_of(table, "select", false, alias, text.rights);
-    if (text.locks(source)) std::ranges::move(tests_of(table, "update", false, alias, text.rights), std::back_inserter(tests));
+    if (text.locks(source)) tests.append_range(tests_of(table, "update", false, alias, text.rights));
     const bool merges = !text.stored && harmless.surround(source);
-    return fmt::format("SELECT *{} FROM main.{} AS {} WHERE {}{}", rowids, quote_name(table.name), alias, all_met(tests),
-                       merges ? "" : harmless.of_source(source, alias) + " LIMIT -1 OFFSET 0");
+    const bool is_unindexed = text.s.is(source.alias + 1, "NOT") && text.s.is(source.alias + 2, "INDEXED");
+    build::Select rows{.results = results,
+                       .from = build::from(build::table(table.name, "main"), alias, is_unindexed),
+                       .where = all_met(tests, merges ? build::Subtrees{} : harmless.of_source(source, alias))};
+    return merges ? build::query(std::move(rows)) : fenced(std::move(rows));
   }
 
   /// As in PostgreSQL, the policies within a view are those for its owner, or with security_invoker for the caller.
-  std::string rows_of_view(const View& view, const std::string& columns, bool is_locked) {
+  Subtree rows_of_view(const View& view, const std::vector<std::string>& columns, bool is_locked) {
     auto owner = examiner_.rights_of_view(view.id);
     if (owner && view.kind() == ObjectKind::partition) owner->lift_force();
-    const std::string query = without_truth_words(in_main(ViewText::decode(runnable_sql(view)).sql));
+    const StatementPtr query =
+        schema_.derived<ViewQueries>()->of(view.id, [&] { return self_contained(ViewText::decode(runnable_sql(view)).sql); });
     if (!owner) deny("view " + view.name, "its owner does not exist any more");
-    if (!takes_step()) return {};
-    const std::string rows = secured({.s = parse_statement(query), .rights = *owner, .stored = true, .is_locked = is_locked});
-    return fmt::format("WITH visible_{0}({1}) AS ({2}) SELECT * FROM visible_{0}", ++names_, columns, rows);
+    const StatementPtr rows =
+        takes_step() ? secured({.s = *query, .rights = *owner, .stored = true, .is_locked = is_locked}) : nullptr;
+    if (rows) require_tree(*rows);
+    if (error_) return build::null();
+    borrowed_.push_back(rows);
+    return build::renamed_columns(fmt::format("visible_{}", ++names_), columns, {*rows, *rows->tree().root()});
   }
 
   // Policies.
@@ -325,60 +326,64 @@ class Securer {
     if (command == "select" && !reading_.insert(reading).second)
       fail(SqlState::invalid_object_definition,
            fmt::format("infinite recursion detected in policy for relation \"{}\"", table.name));
-    RowTests out(1);
+    RowTests out;
+    build::Subtrees permissive;
     for (const Policy& policy : policies_of(schema_, table.name)) {
       const std::string& expression = is_new && !policy.check.empty() ? policy.check : policy.visible;
       if ((policy.command != "all" && policy.command != command) || expression.empty() || !is_for(policy, table, rights))
         continue;
-      std::string sql = condition(table, expression, alias, rights);
-      if (policy.permissive) out.front().sql += fmt::format("{}({})", out.front().sql.empty() ? "" : " OR ", sql);
-      else out.push_back({std::move(sql), policy.name});
+      const Subtree test = condition(table, expression, alias, rights);
+      if (policy.permissive) permissive.push_back(test);
+      else out.push_back({test, policy.name});
     }
     if (command == "select") reading_.erase(reading);
+    if (permissive.empty()) return {{build::integer(0)}};
     std::ranges::sort(out, {}, &RowTest::policy);
-    return out.front().sql.empty() ? RowTests{{"0"}} : out;
+    out.insert(out.begin(), {build::any_of(std::move(permissive))});
+    return out;
   }
 
   /// The role needs rights to the tables that a policy reads, but none to the columns of its own row.
-  std::string condition(const Table& table, const std::string& expression, const std::string& alias, const Rights& rights) {
-    if (!takes_step()) return {};
+  Subtree condition(const Table& table, const std::string& expression, const std::string& alias, const Rights& rights) {
+    if (!takes_step()) return build::null();
     const auto read = reader_.condition(schema_, table, expression, fmt::format("policy{}_", ++names_));
-    if (!read) return require(std::unexpected(read.error())), "";
-    auto known = schema_.derived<OwnRowConditions>()->of({table.id, read->sql}, [&] { return of_own_row(table, *read); });
-    if (!known) known = with_inner_policies(table, *read, rights);
-    if (error_) return {};
+    if (!read) return require(std::unexpected(read.error())), build::null();
+    const auto parsed =
+        schema_.derived<ParsedConditions>()->of({table.id, read->sql}, [&] { return parse_condition(table, *read); });
+    if (!parsed->plain) return cannot("table " + table.name, "a policy is nested too deeply"), build::null();
+    const auto known = parsed->reads_only_own_row ? std::shared_ptr<const ConditionTemplate>{parsed, &*parsed->plain}
+                                                  : with_inner_policies(table, parsed->plain->query(), rights);
+    if (error_) return build::null();
     for (const std::string& label : known->labels())
-      if (same_name(label, unquote(alias)) || same_name(label, changed_))
+      if (same_name(label, alias) || same_name(label, changed_))
         cannot("table " + table.name, "a policy needs the name " + label);
+    borrowed_.push_back(known);
     return known->with_alias(alias);
   }
 
-  /// A condition that reads only its own row is the same for all roles and statements. nullptr: it may read more.
-  std::shared_ptr<const ConditionTemplate> of_own_row(const Table& table, const PolicyReader::Condition& read) {
+  std::shared_ptr<const ParsedCondition> parse_condition(const Table& table, const PolicyReader::Condition& read) {
     const std::string stand_in = read_stand_in(table.name);
-    const ConditionQuery query{table, read};
-    const ParsedStatement whole = parse_statement(query.sql);
-    if (sources_of(whole).size() != 1 || !examiner_.add_stand_in(stand_in, table.name)) return nullptr;
-    const auto touched = examiner_.touched_by(whole);
-    if (!touched || !std::ranges::all_of(*touched, [&](const Touch& touch) { return same_name(touch.object, stand_in); }))
-      return nullptr;
-    const ParsedStatement s = parse_statement(std::string_view{query.sql}.substr(query.head.size()));
-    return s.tree().root() == nullptr ? nullptr : std::make_shared<const ConditionTemplate>(s, read.alias);
+    const StatementPtr query =
+        self_contained(fmt::format("SELECT 1 FROM main.{} AS {} WHERE {}", quote_name(stand_in), read.alias, read.sql));
+    const auto out = std::make_shared<ParsedCondition>();
+    if (query->tree().root() == nullptr) return out;
+    out->plain.emplace(query);
+    if (sources_of(*query).size() != 1 || !examiner_.add_stand_in(stand_in, table.name)) return out;
+    const auto touched = examiner_.touched_by(*query);
+    out->reads_only_own_row =
+        touched && std::ranges::all_of(*touched, [&](const Touch& touch) { return same_name(touch.object, stand_in); });
+    return out;
   }
 
   /// The relations that a condition reads get their own policies. nullptr: there was an error.
-  std::shared_ptr<const ConditionTemplate> with_inner_policies(const Table& table, const PolicyReader::Condition& read,
+  std::shared_ptr<const ConditionTemplate> with_inner_policies(const Table& table, const ParsedStatement& plain,
                                                                const Rights& rights) {
     (void)found(examiner_.add_stand_in(read_stand_in(table.name), table.name));
-    const ConditionQuery query{table, read};
-    const ParsedStatement plain = parse_statement(query.sql);
     const std::set<Touch> touched = found(examiner_.touched_by(plain));
     require(examiner_.check_rights(touched, rights));
-    const std::string whole = secured({.s = plain, .rights = rights, .stored = true}, &touched);
-    if (error_) return nullptr;
-    const ParsedStatement s = parse_statement(std::string_view{whole}.substr(query.head.size()));
-    require_tree(s);
-    return error_ ? nullptr : std::make_shared<const ConditionTemplate>(s, read.alias);
+    const StatementPtr whole = secured({.s = plain, .rights = rights, .stored = true}, &touched);
+    if (whole) require_tree(*whole);
+    return error_ ? nullptr : std::make_shared<const ConditionTemplate>(whole);
   }
 
   // Changes.
@@ -388,17 +393,17 @@ class Securer {
   const Table& governing(const Table& target) const { return partition_ ? *partition_ : target; }
 
   /// A stand-in has no indexes, so an upsert names none.
-  Edits stand_in_for_target(const Text& text, const Table& table) {
+  Replacements stand_in_for_target(const Text& text, const Table& table) {
     const ParsedStatement& s = text.s;
     const DmlHead& change = text.head.dml;
     const bool resolves = change.on_conflict != OnConflict::none || descriptor_of(table).has_conflict_clause;
-    const std::vector<UpsertClause> upserts = upsert_clauses(s, change);
-    if (resolves || upserts.size() > 1)
+    const ChangeClauses clauses{s, change};
+    if (resolves || clauses.upserts.size() > 1)
       cannot("table " + table.name, "SQLite's own ways to resolve conflicts cannot follow policies");
     (void)found(examiner_.add_stand_in(stage_name(table.name), table.name));
-    Edits probe = rename_target(s, change, table);
-    if (!change.upsert.empty() && !error_)
-      probe.replace(s.tokens[change.upsert.first + 1].end(), s.tokens[upserts.front().key.last].offset, " ");
+    Replacements probe = rename_target(s, change, table);
+    for (const ChangeClauses::Upsert& upsert : clauses.upserts)
+      probe.splice(clauses.change, {upsert.span.first + 2, upsert.action - 1});
     return probe;
   }
 
@@ -408,7 +413,7 @@ class Securer {
   }
 
   /// RETURNING names the view, but gets only the rows that the statement has given to its triggers.
-  Edits stand_in_for_view(const Text& text) {
+  Replacements stand_in_for_view(const Text& text) {
     Table view;
     view.name = text.head.dml.table;
     (void)found(examiner_.add_stand_in(stage_name(view.name), view.name));
@@ -418,79 +423,49 @@ class Securer {
   /// `reads`: it names columns of the table's rows, which then have to be visible.
   RowTests tests_of_change(const Text& text, const Table& table, bool reads, std::string_view command, bool is_new,
                            const std::string& alias) {
-    RowTests out = tests_of(governing(table), command, is_new, quote_name(alias), text.rights);
-    for (RowTest& test : reads ? tests_of(governing(table), "select", false, quote_name(alias), text.rights) : RowTests{})
-      if (std::ranges::count(out, test.sql, &RowTest::sql) == 0) out.push_back(std::move(test));
+    RowTests out = tests_of(governing(table), command, is_new, alias, text.rights);
+    for (RowTest& test : reads ? tests_of(governing(table), "select", false, alias, text.rights) : RowTests{}) {
+      const std::string sql = print(test.condition);
+      if (std::ranges::none_of(out, [&](const RowTest& one) { return print(one.condition) == sql; }))
+        out.push_back(std::move(test));
+    }
     return out;
   }
 
-  /// Behind the last token before RETURNING.
-  static size_t end_of_body(const Text& text) {
-    const DmlHead& change = text.head.dml;
-    const size_t tail = !change.returning.empty()     ? change.returning.first - 1
-                        : !change.order_limit.empty() ? change.order_limit.first
-                                                      : text.s.tokens.size();
-    return text.s.tokens[tail - 1].end();
-  }
-
-  /// The WHERE at the end of the statement's body, which it may lack, becomes the last branch of a CASE that begins so.
-  static void guard(const Text& text, TokenSpan where, const std::string& start, Edits& edits, const std::string& rest = {}) {
-    if (where.empty()) return edits.insert(end_of_body(text), fmt::format(" WHERE {} 1{} END ", start, rest));
-    edits.insert(text.s.tokens[where.first].offset, fmt::format(" {} (", start));
-    edits.insert(end_of_body(text), fmt::format("){} END ", rest));
-  }
-
   /// `comparisons`: the harmless ones of its WHERE.
-  void secure_change(const Text& text, const Table& table, bool reads, const std::string& comparisons, Edits& edits) {
+  void secure_change(const Text& text, const Table& table, bool reads, const build::Subtrees& comparisons,
+                     Replacements& changes) {
     const DmlHead& change = text.head.dml;
+    const ChangeClauses clauses{text.s, change};
+    ChangeGuard guard{clauses, table, changes};
     const bool inserts = text.head.kind == StatementKind::insert, deletes = text.head.kind == StatementKind::erase;
-    const UpsertClause upsert = change.upsert.empty() ? UpsertClause{} : upsert_clauses(text.s, change).front();
-    const bool upserts = !upsert.set.empty();
-    reads = reads || upserts || !upsert.key.empty();
-    if (!change.upsert.empty()) secure_conflicts(text, upsert, table, reads, edits);
+    const bool upserts = !clauses.upserts.empty() && !clauses.upserts.front().assignments.empty();
+    reads = reads || upserts || (!clauses.upserts.empty() && clauses.upserts.front().key != nullptr);
     const std::string& alias = change.alias.empty() ? table.name : change.alias;
-    if (!inserts && is_locked_source(text.s, std::max(change.target.last, change.alias_clause.last) -
-                                                 1)) {  // MERGE skips no row that it has found
-      const std::string visible = all_met(tests_of(governing(table), "select", false, quote_name(alias), text.rights));
-      const RowTests tests = tests_of(governing(table), deletes ? "delete" : "update", false, quote_name(alias), text.rights);
-      guard(text, change.where, fmt::format("{0}{1} AND CASE WHEN {0} THEN CASE WHEN", visible, comparisons), edits,
-            fmt::format(" THEN CASE{} ELSE 1 END END", violations(tests, table, " (USING expression)")));
+    const std::string_view command = inserts ? "insert" : deletes ? "delete" : "update";
+    constexpr std::string_view of_stored_row = " (USING expression)";
+    if (!clauses.upserts.empty()) {
+      if (same_name(alias, "excluded")) cannot("table " + table.name, "a policy needs the name excluded");
+      const build::Subtrees proposed = violations(tests_of_change(text, table, reads, "insert", true, "excluded"), table);
+      guard.check_conflicts(
+          proposed, upserts ? violations(tests_of_change(text, table, reads, "update", false, alias), table, of_stored_row)
+                            : build::Subtrees{});
+    }
+    // MERGE skips no row that it has found.
+    if (!inserts && is_locked_source(text.s, std::max(change.target.last, change.alias_clause.last) - 1)) {
+      const RowTests visible = tests_of(governing(table), "select", false, alias, text.rights);
+      guard.restrict_rows(visible, comparisons,
+                          violations(tests_of(governing(table), command, false, alias, text.rights), table, of_stored_row));
     } else if (!inserts) {
-      const std::string met = all_met(tests_of_change(text, table, reads, deletes ? "delete" : "update", false, alias));
-      guard(text, change.where, fmt::format("{0}{1} AND CASE WHEN {0} THEN", met, comparisons), edits);
+      guard.restrict_rows(tests_of_change(text, table, reads, command, false, alias), comparisons);
     }
     if (deletes) return;
     // RETURNING knows no alias, and cannot tell whether an upsert has found a row.
-    std::string check = violations(tests_of_change(text, table, reads, inserts ? "insert" : "update", true, table.name), table);
-    if (upserts && all_met(tests_of(governing(table), "update", false, "updated", text.rights)) != "(0)")
-      check += violations(tests_of(governing(table), "update", true, quote_name(table.name), text.rights), table);
-    if (change.returning.empty()) edits.insert(end_of_body(text), fmt::format(" RETURNING CASE{} END ", check));
-    else edits.insert(text.s.tokens[change.returning.last - 1].end(), fmt::format(", CASE{} END ", check));
+    build::Subtrees check = violations(tests_of_change(text, table, reads, command, true, table.name), table);
+    if (upserts && print(all_met(tests_of(governing(table), "update", false, "updated", text.rights))) != "0")
+      check.append_range(violations(tests_of(governing(table), "update", true, table.name, text.rights), table));
+    guard.check_new_rows(check);
     out_.has_check = true;
-  }
-
-  /// A row that is refused is so whether or not it meets another one, or its keys would tell which hidden rows there are. So every conflict
-  /// leads to a DO UPDATE, whose WHERE checks the proposed row.
-  void secure_conflicts(const Text& text, const UpsertClause& upsert, const Table& table, bool reads, Edits& edits) {
-    const ParsedStatement& s = text.s;
-    const std::string& alias = text.head.dml.alias.empty() ? table.name : text.head.dml.alias;
-    if (same_name(alias, "excluded")) cannot("table " + table.name, "a policy needs the name excluded");
-    const std::string proposed = "CASE" + violations(tests_of_change(text, table, reads, "insert", true, "excluded"), table);
-    const std::string column = quote_name(std::ranges::find(table.columns, Generated::no, &Column::generated)->name);
-    const std::string message = fmt::format("duplicate key value violates a unique constraint of table \"{}\"", table.name);
-    // The planner knows that this form updates nothing, and so fires no trigger of UPDATE.
-    const auto checking = [&](bool skips) {
-      return fmt::format("UPDATE SET {0} = {0} WHERE CASE WHEN ({1} ELSE {2:d} END) THEN 0 ELSE raise_error({3}, '23505') END",
-                         column, proposed, skips, quote_text(message));
-    };
-    if (upsert.set.empty()) {
-      edits.replace(s.tokens[upsert.action].offset, s.tokens[upsert.action].end(), checking(true));
-    } else {
-      const std::string found =
-          violations(tests_of_change(text, table, reads, "update", false, alias), table, " (USING expression)");
-      guard(text, upsert.where, proposed + found + " ELSE", edits);
-    }
-    if (!upsert.key.empty()) edits.insert(end_of_body(text), fmt::format(" ON CONFLICT DO {} ", checking(false)));
   }
 
   const Schema& schema_;
@@ -504,6 +479,7 @@ class Securer {
   std::string changed_;                              // the table that the statement changes, whose name is no alias in RETURNING
   std::set<std::pair<uint64_t, uint64_t>> reading_;  // tables whose policies for SELECT are being written, and for which role
   std::string barrier_;                              // a view with security_barrier that it reads
+  std::vector<std::shared_ptr<const void>> borrowed_;  // the statements of the subtrees so far
   size_t names_ = 0;
   size_t steps_ = 0;
 };
@@ -516,14 +492,9 @@ SqlResult<Secured> with_policies(const ParsedStatement& s, const std::set<Touch>
   return Securer{schema, roles, grants, examiner, reader}.statement(s, touched, rights);
 }
 
-std::string in_main(std::string_view query) {
-  const ParsedStatement s = parse_statement(query);
-  const SyntaxTree& tree = s.tree();
-  Edits edits{query};
-  for (const auto& [schema, name] : sources_of(s))
-    if (schema == name && !s.symbol(name + 1, "(") && tree.common_table_at(name) == nullptr)
-      edits.insert(s.tokens[name].offset, " main.");
-  return edits.apply();
+void qualify_by_main(const ParsedStatement& query, Replacements& changes) {
+  for (const SyntaxNode& node : query.tree().nodes())
+    if (node.is(NodeKind::table) && node.token == node.span.first && node.common_table == nullptr) changes.qualify(node, "main");
 }
 
 }  // namespace ddb::sql

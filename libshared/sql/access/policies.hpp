@@ -1,7 +1,7 @@
 // A statement with the policies of row-level security in it (SE13).
 //
 //   FROM t                    FROM (SELECT * FROM main.t WHERE <USING> LIMIT -1 OFFSET 0) AS t
-//   UPDATE t SET ... WHERE c  WHERE <USING> AND CASE WHEN <USING> THEN c END RETURNING CASE WHEN <CHECK> THEN 0 ELSE <error> END
+//   UPDATE t SET ... WHERE c  WHERE <USING> AND CASE WHEN <USING> THEN c END RETURNING CASE WHEN NOT <CHECK> THEN <error> END
 //
 // SE14. Nothing that can fail or has an effect is evaluated for a row that a policy hides: its error would tell of the row. SQLite orders the
 //       conditions of one query as it likes, so the LIMIT and the CASE keep the statement's own apart. Plain comparisons are copied next to the
@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "sql/access/authorizer.hpp"
+#include "sql/tree/replacements.hpp"
 
 namespace ddb::sql {
 
@@ -55,8 +56,8 @@ class Examiner {
   virtual SqlResult<void> check_unrestricted(const std::set<Touch>& all, const Rights& rights) = 0;
   /// The same of the triggers alone that this change fires.
   virtual SqlResult<void> check_triggers(const Touch& change, const Rights& rights) = 0;
-  /// Makes an empty table with the columns of a table or view, and returns these, quoted and with commas between them.
-  virtual Result<std::string> add_stand_in(const std::string& name, const std::string& object) = 0;
+  /// Makes an empty table with the columns of a table or view, and returns these.
+  virtual Result<std::vector<std::string>> add_stand_in(const std::string& name, const std::string& object) = 0;
   /// The rights that a view's query runs with. nullopt: its owner does not exist any more.
   virtual std::optional<Rights> rights_of_view(uint64_t view) = 0;
   /// Of the relation at this token of the statement itself. nullptr: it has none that counts.
@@ -71,7 +72,7 @@ SqlResult<Secured> with_policies(const ParsedStatement& s, const std::set<Touch>
                                  const Access& roles, const Access& grants, const Rights& rights, Examiner& examiner,
                                  PolicyReader& reader);
 
-/// A stored query, with "main." before its tables and views: no temporary table and no part of a WITH around it can take their place.
-std::string in_main(std::string_view query);
+/// Puts "main." before the tables and views of a stored query, so that no temporary table and no part of a WITH around it can take their place.
+void qualify_by_main(const ParsedStatement& query, Replacements& changes);
 
 }  // namespace ddb::sql

@@ -1,10 +1,9 @@
 #include "sql/access/rowid_uses.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "sql/parse/lexer.hpp"
+#include "sql/tree/build.hpp"
 
 namespace ddb::sql {
 
@@ -22,21 +21,19 @@ RowidUses::RowidUses(const ParsedStatement& s, size_t name, const Table& table)
   }
 }
 
-bool RowidUses::hide_from_stars(Edits& edits) const {
+bool RowidUses::hide_from_stars(Replacements& changes) const {
   const SyntaxNode& from = *reader_->child(NodeKind::from);
   const bool is_select = reader_->is(NodeKind::select),
              is_alone = is_select && from.children.size() == 1 && source_.parent == &from;
   if (!is_alone && (!is_qualified_ || s_.tree().may_have(from.span, &SyntaxNode::is_natural))) return false;
   if (!is_select) return true;
   const std::string own = s_.name(label_of(source_));
-  std::string list;
-  for (const Column& column : table_.columns)
-    list += fmt::format("{}{}.{}", list.empty() ? "" : ", ", quote_name(own), quote_name(column.name));
+  build::Subtrees list;
+  for (const Column& column : table_.columns) list.push_back(build::result(build::column(own, column.name)));
   for (const SyntaxNode* const result : (*reader_)[0].children) {
     if (!result->is(NodeKind::star)) continue;
     const size_t label = qualifier_of(*result);
-    if (label == SyntaxNode::no_token ? is_alone : same_name(s_.name(label), own))
-      edits.replace(s_.tokens[result->span.first].offset, s_.tokens[result->span.last - 1].end(), " " + list + " ");
+    if (label == SyntaxNode::no_token ? is_alone : same_name(s_.name(label), own)) changes.replace_by_list(*result, list);
     else if (label == SyntaxNode::no_token || source_.parent != &from) return false;  // it may be that of a join around the table
   }
   return true;

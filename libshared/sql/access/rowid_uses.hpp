@@ -7,7 +7,7 @@
 
 #include "sql/parse/schema.hpp"
 #include "sql/parse/syntax_tree.hpp"
-#include "sql/rewrite/rewriter.hpp"
+#include "sql/tree/replacements.hpp"
 
 namespace ddb::sql {
 
@@ -21,7 +21,7 @@ class RowidUses {
   const std::set<std::string>& names() const { return names_; }
   /// Lists the table's columns in place of each star that would show the new ones.
   /// False: columns of these names would change the meaning of the statement all the same.
-  bool hide_from_stars(Edits& edits) const;
+  bool hide_from_stars(Replacements& changes) const;
 
  private:
   const ParsedStatement& s_;

@@ -7,10 +7,11 @@
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/query.hpp"
+#include "sql/tree/build.hpp"
 
 namespace ddb::sql {
 
-Result<std::string> StandInTables::add(PrivateDb& db, const std::string& name, const std::string& relation) {
+Result<std::vector<std::string>> StandInTables::add(PrivateDb& db, const std::string& name, const std::string& relation) {
   const std::string key = to_lower(name);
   if (const auto known = by_name_.find(key); known != by_name_.end() && same_name(known->second.relation, relation)) {
     known->second.is_retired = false;
@@ -20,10 +21,10 @@ Result<std::string> StandInTables::add(PrivateDb& db, const std::string& name, c
   if (auto dropped = drop_named(db); !dropped) return std::unexpected(dropped.error());
   const auto query = Query::prepare(db.get(), "SELECT * FROM main." + quote_name(relation));
   if (!query) return std::unexpected(query.error());
-  std::string columns;
-  for (int i = 0; i < query->columns(); ++i) columns += (i == 0 ? "" : ", ") + quote_name(sqlite3_column_name(query->get(), i));
+  std::vector<std::string> columns;
+  for (int i = 0; i < query->columns(); ++i) columns.emplace_back(sqlite3_column_name(query->get(), i));
   if (by_name_.contains(key)) return columns;
-  if (auto made = db.run("CREATE TABLE main." + quote_name(name) + "(" + columns + ")"); !made)
+  if (auto made = db.run("CREATE TABLE main." + quote_name(name) + "(" + print(build::names(columns)) + ")"); !made)
     return std::unexpected(made.error());
   by_name_.emplace(key, StandIn{relation, columns});
   return columns;

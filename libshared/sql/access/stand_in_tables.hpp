@@ -18,8 +18,8 @@ class PrivateDb;
 /// Of one database, whose relations keep their columns. After an error, that database must not be used again.
 class StandInTables {
  public:
-  /// Lets texts use `name` for a table with the columns of `relation`. Returns these, quoted and with commas between them.
-  Result<std::string> add(PrivateDb& db, const std::string& name, const std::string& relation);
+  /// Lets texts use `name` for a table with the columns of `relation`. Returns these.
+  Result<std::vector<std::string>> add(PrivateDb& db, const std::string& name, const std::string& relation);
   /// Ends the use of all, until add() names them again.
   void retire();
   /// Call it for each name of a text that is about to be prepared, and then drop_named().
@@ -31,7 +31,7 @@ class StandInTables {
  private:
   struct StandIn {
     std::string relation;
-    std::string columns;
+    std::vector<std::string> columns;
     bool is_retired = false;
   };
 

@@ -120,7 +120,7 @@ std::vector<RowReference> row_references(const ParsedStatement& s, TokenSpan spa
     if (!s.symbol(qualifier + 1, ".")) continue;
     const bool is_new = equal_nocase(s.name(qualifier), "new");
     if ((is_new || equal_nocase(s.name(qualifier), "old")) && !hides_row(s, qualifier))
-      found.push_back({is_new, s.name(qualifier + 2), s.tokens[qualifier].offset, s.tokens[qualifier + 2].end()});
+      found.push_back({is_new, s.name(qualifier + 2), s.tokens[qualifier].offset, s.tokens[qualifier + 2].end(), qualifier + 2});
   }
   return found;
 }

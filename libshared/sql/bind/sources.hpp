@@ -51,6 +51,7 @@ struct RowReference {
   bool is_new = false;
   std::string column;
   size_t begin = 0, end = 0;  // offsets in the text
+  size_t token = 0;           // of the column's name
 };
 
 /// Those within `span`, from left to right. As in SQLite, a source of the same SELECT that is called new or old hides the trigger's row.

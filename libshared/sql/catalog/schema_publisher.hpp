@@ -24,7 +24,7 @@ struct SchemaPublisherUses {
   ChangeShadow& shadow_;
 };
 
-/// The caller has the SchemaChanger's turn. Edits may be called again.
+/// The caller has the SchemaChanger's turn. An edit may be called again.
 class SchemaPublisher : private SchemaPublisherUses {
  public:
   explicit SchemaPublisher(const SchemaPublisherUses& uses) : SchemaPublisherUses{uses} {}

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sql/parse/edits.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema/alter_table.hpp"

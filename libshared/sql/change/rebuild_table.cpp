@@ -7,6 +7,7 @@
 #include "sql/bind/sources.hpp"
 #include "sql/change/add_primary_key.hpp"
 #include "sql/numbering/sequence.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/syntax_tree.hpp"

@@ -1,7 +1,5 @@
 #include "sql/condition/token_conditions.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
 #include <optional>
@@ -11,7 +9,10 @@
 #include "sql/condition/indexed_text.hpp"
 #include "sql/parse/function_traits.hpp"
 #include "sql/parse/hidden_names.hpp"
+#include "sql/parse/internal_names.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/tree/parameters.hpp"
+#include "sql/tree/pattern.hpp"
 
 namespace ddb::sql {
 
@@ -19,7 +20,7 @@ namespace {
 
 struct FoundCondition {
   TokenCondition kind;
-  TokenSpan pattern;
+  const SyntaxNode* pattern;
   std::string qualifier = {};  // of the value's columns
   bool raised = false;         // the value is put in upper case first
 };
@@ -76,20 +77,20 @@ std::optional<FoundCondition> condition_at(const ParsedStatement& s, const Synta
   for (const IndexedCall& call : indexed_calls) {
     if (!node.is(NodeKind::call) || call.tokens != indexed.tokens || !s.is(node.token, call.function)) continue;
     if (const auto value = as_indexed(s, node[call.argument].span, indexed))
-      return FoundCondition{call.kind, node[1 - call.argument].span, value->qualifier, value->raised};
+      return FoundCondition{call.kind, &node[1 - call.argument], value->qualifier, value->raised};
   }
   if (indexed.tokens != Tokens::trigrams || !node.is(NodeKind::binary) || node.is_negated() ||
       !s.is_any(node.token, {"LIKE", "GLOB"}))
     return std::nullopt;
   const auto qualifier = match_expression(s, node[0].span, indexed.expression, indexed.table);
   if (!qualifier) return std::nullopt;
-  return FoundCondition{s.is(node.token, "LIKE") ? TokenCondition::like : TokenCondition::glob, node[1].span, *qualifier};
+  return FoundCondition{s.is(node.token, "LIKE") ? TokenCondition::like : TokenCondition::glob, &node[1], *qualifier};
 }
 
 /// For upper(E) LIKE Q. These capitals are also those of letters that the index does not fold to them: the dotless i, and U+1C80 to U+1C87.
-std::string without_shared_capitals(std::string pattern) {
+Subtree without_shared_capitals(Subtree pattern) {
   for (const char* const capital : {"I", "В", "Д", "О", "С", "Т", "Ъ", "Ѣ"})
-    pattern = fmt::format("replace({}, '{}', '_')", pattern, capital);
+    pattern = build::call("replace", {pattern, build::text(capital), build::text("_")});
   return pattern;
 }
 
@@ -111,11 +112,9 @@ bool may_filter_preserved_side(const ParsedStatement& s, const SyntaxNode& claus
 
 }  // namespace
 
-bool name_token_conditions(const ParsedStatement& s, const Schema& schema, Edits& edits) {
+bool name_token_conditions(const ParsedStatement& s, const Schema& schema, Replacements& changes) {
   const auto tables = tables_with_expressions(s, schema);
   if (tables.empty()) return false;
-  Edits numbered{s.text};
-  number_parameters(s, numbered);
   bool any = false;
   for (const Table* table : tables) {
     for (const IndexExpression& hidden : index_expressions(*table)) {
@@ -129,17 +128,18 @@ bool name_token_conditions(const ParsedStatement& s, const Schema& schema, Edits
                                  indexed_text(expression, {0, expression.tokens.size()}, *table)};
       for (const SyntaxNode& node : s.tree().nodes()) {
         const auto found = condition_at(s, node, indexed);
-        if (!found || !node.is_in_condition() || !is_repeatable(s, found->pattern) ||
+        if (!found || !node.is_in_condition() || !is_repeatable(s, found->pattern->span) ||
             may_filter_preserved_side(s, node.clause(), *found))
           continue;
-        if (!std::exchange(any, true)) number_parameters(s, edits);
-        const std::string pattern =
-            numbered.apply(s.tokens[found->pattern.first].offset, s.tokens[found->pattern.last - 1].end());
-        edits.insert(s.tokens[node.span.first].offset, "(");
-        edits.insert(s.tokens[node.span.last - 1].end(),
-                     fmt::format(" AND {}({}{}, '{}' || ({})))", quote_name(internal::narrow_function), found->qualifier,
-                                 quote_name(hidden_name(hidden.column)), static_cast<char>(found->kind),
-                                 found->raised ? without_shared_capitals(pattern) : pattern));
+        if (!std::exchange(any, true)) number_parameters(s, changes);
+        const Subtree pattern = changes.of(*found->pattern);
+        const std::string label =
+            found->qualifier.empty() ? "" : unquote(std::string_view{found->qualifier}.substr(0, found->qualifier.size() - 1));
+        const Subtree narrow = build::call(internal::narrow_function,
+                                           {build::column(label, hidden_name(hidden.column)),
+                                            build::fill<"_1 || _2">(build::text(std::string(1, static_cast<char>(found->kind))),
+                                                                    found->raised ? without_shared_capitals(pattern) : pattern)});
+        changes.wrap(node, [narrow](const Subtree& own) { return build::all_of({own, narrow}); });
       }
     }
   }

@@ -6,9 +6,8 @@
 // pattern. The cursor then leaves out rows that lack the tokens, and the user's own condition decides about the others.
 #pragma once
 
-#include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"
-#include "sql/rewrite/rewriter.hpp"
+#include "sql/tree/replacements.hpp"
 
 namespace ddb::sql {
 
@@ -26,6 +25,6 @@ enum class TokenCondition : char {
 
 /// Finds E LIKE Q, E GLOB Q, and the functions for PostgreSQL's LIKE, ILIKE, @@, @>, <@, &&, ?, ?| and ?&, where E is what an index is on.
 /// The statement's parameters are numbered then. False: there is nothing to add.
-bool name_token_conditions(const ParsedStatement& s, const Schema& schema, Edits& edits);
+bool name_token_conditions(const ParsedStatement& s, const Schema& schema, Replacements& changes);
 
 }  // namespace ddb::sql

@@ -56,8 +56,8 @@ bool is_text_column(const ParsedStatement& s, TokenSpan span, const Schema& sche
 }
 
 /// Appends those that one side of a comparison consists of: one, or the parts of a row value.
-void add_compared_columns(const SyntaxNode& side, std::vector<TokenSpan>& columns) {
-  if (side.is(NodeKind::column)) columns.push_back(side.span);
+void add_compared_columns(const SyntaxNode& side, std::vector<const SyntaxNode*>& columns) {
+  if (side.is(NodeKind::column)) columns.push_back(&side);
   if (!side.is(NodeKind::parentheses) && !side.is(NodeKind::collate) && !side.is(NodeKind::row)) return;
   for (const SyntaxNode* const part : side.children) add_compared_columns(*part, columns);
 }
@@ -122,7 +122,7 @@ bool VolatileCalls::in(TokenSpan span) {
 
 bool VolatileCalls::in_common_table(TokenSpan span) {
   find_names();
-  return std::ranges::any_of(common_tables_, [&](const Named& table) { return names(span, table.name) && in(table.span); });
+  return std::ranges::any_of(common_tables_, [&](const Named& table) { return names(span, table.name) && in(table.node->span); });
 }
 
 LoadedOnce VolatileCalls::loaded_once(const DmlHead& change) {
@@ -130,11 +130,12 @@ LoadedOnce VolatileCalls::loaded_once(const DmlHead& change) {
   if (change.order_limit.empty() && !in(change.where) && !in(change.from)) return {};
   LoadedOnce once{.rows = true, .values = in_common_table(change.set)};
   if (change.with.empty() || !in_common_table(change.returning)) return once;
-  for (const auto& [name, body] : common_tables_) {
+  for (const auto& [name, node] : common_tables_) {
+    const TokenSpan body = node->span;
     const bool is_shared = body.last < change.with.last && !s_.is(body.first - 3, "NOT") && !names(body, name);
     if (!is_shared || !names(change.returning, name) || !in(body)) continue;
     const auto query = Query::prepare(db_, fmt::format("{} SELECT * FROM {}", s_.cut(change.with), quote_name(name)));
-    if (query) once.tables.push_back({name, body, static_cast<size_t>(query->columns())});
+    if (query) once.tables.push_back({name, node, static_cast<size_t>(query->columns())});
   }
   return once;
 }
@@ -143,14 +144,14 @@ void VolatileCalls::find_names() {
   if (std::exchange(has_names_, true)) return;
   for (const SyntaxNode& node : s_.tree().nodes()) {
     if (node.is(NodeKind::result) && node.token != SyntaxNode::no_token && node.parent->parent->is(NodeKind::select))
-      results_.push_back({s_.name(node.token), node[0].span});
-    if (node.is(NodeKind::common_table)) common_tables_.push_back({s_.name(node.token), node.span_of(NodeKind::query)});
+      results_.push_back({s_.name(node.token), &node[0]});
+    if (node.is(NodeKind::common_table)) common_tables_.push_back({s_.name(node.token), node.child(NodeKind::query)});
     if (!node.is(NodeKind::names) || !(node.parent->is(NodeKind::common_table) || node.parent->is(NodeKind::definition)))
       continue;
     const SyntaxNode* const select = (*node.parent)[1].child(NodeKind::select);
     for (size_t i = 0; select != nullptr && i < std::min(node.children.size(), (*select)[0].children.size()); ++i)
       if (const SyntaxNode& result = (*select)[0][i]; result.is(NodeKind::result))
-        results_.push_back({s_.name(node[i].token), result[0].span});
+        results_.push_back({s_.name(node[i].token), &result[0]});
   }
 }
 
@@ -161,7 +162,7 @@ VolatileCalls::Operand VolatileCalls::result_named(std::string_view name) {
   find_names();
   Operand found = Operand::stable;
   for (const Named& result : results_)
-    if (same_name(result.name, name)) found = std::max(found, operand(*s_.tree().expression(result.span)));
+    if (same_name(result.name, name)) found = std::max(found, operand(*result.node));
   for (const size_t relation : relations_within(s_, s_.all()))
     if (VolatileCalls* const view = view_at(relation)) found = std::max(found, view->result_named(name));
   return known->second = found;
@@ -175,27 +176,24 @@ VolatileCalls::Operand VolatileCalls::operand(const SyntaxNode& value) {
 /// A second evaluation for the same row may give another value.
 bool VolatileCalls::varies(TokenSpan span) {
   return std::ranges::any_of(nodes_outside_subqueries(s_, span), [&](const SyntaxNode* node) {
-    if (node->is(NodeKind::subquery)) return in(node->span) && is_correlated(node->span);  // SQLite runs the others once
+    if (node->is(NodeKind::subquery)) return in(node->span) && is_correlated(*node);  // SQLite runs the others once
     if (node->is(NodeKind::column)) return result_named(s_.name(node->token)) != Operand::stable;
     return (node->is(NodeKind::call) || node->is(NodeKind::binary)) && is_call(node->token);
   });
 }
 
 /// Or it may be. SQLite tells, by what it misses when the query stands alone.
-bool VolatileCalls::is_correlated(TokenSpan query) {
-  const ParsedStatement& s = s_;
-  std::string text;
-  const auto add = [&](TokenSpan span) {
-    Edits edits{s.text};
-    for (const SyntaxNode* const node : nodes_within(s, span))  // "name" is a text if no column has it
-      if (const size_t i = node->token; node->is(NodeKind::column) && s.at(i).starts_with('"') && !s.at(i).contains('`'))
-        edits.replace(s.tokens[i].offset, s.tokens[i].end(), fmt::format(" `{}` ", s.name(i)));
-    if (!span.empty()) text += edits.apply(s.tokens[span.first].offset, s.tokens[span.last - 1].end());
+bool VolatileCalls::is_correlated(const SyntaxNode& subquery) {
+  Replacements changes{s_};
+  const auto as_names = [&](const SyntaxNode& whole) {
+    for (const SyntaxNode* const node : nodes_within(s_, whole.span))  // "name" is a text if no column has it
+      if (const size_t i = node->token; node->is(NodeKind::column) && s_.at(i).starts_with('"') && !s_.at(i).contains('`'))
+        changes.respell(i, {.kind = TokenKind::quoted, .text = fmt::format("`{}`", s_.name(i))});
+    return changes.of(whole);
   };
-  add(s.tree().root()->span_of(NodeKind::with));
-  text += "SELECT EXISTS ";
-  add(query);
-  return !Query::prepare(db_, text);
+  build::Select alone{.results = {build::exists(as_names(subquery[0]))}};
+  if (const SyntaxNode* const with = s_.tree().root()->child(NodeKind::with)) alone.with = as_names(*with);
+  return !Query::prepare(db_, *lay_out(build::query(std::move(alone))));
 }
 
 /// One that would matter beside a column of TEXT or without a type.
@@ -210,15 +208,16 @@ bool VolatileCalls::has_affinity(const SyntaxNode& value) {
 }
 
 /// `side` is compared with each of `others`. `seeks`: in a way that a key can serve without SQLite's own check.
-std::string VolatileCalls::marks_for(const SyntaxNode& side, const std::vector<const SyntaxNode*>& others, bool seeks) {
+void VolatileCalls::add_marks(const SyntaxNode& side, const std::vector<const SyntaxNode*>& others, bool seeks,
+                              build::Subtrees& marks) {
   const ParsedStatement& s = s_;
-  std::vector<TokenSpan> columns;
+  std::vector<const SyntaxNode*> columns;
   add_compared_columns(side, columns);
   if (columns.empty() || std::ranges::all_of(others, [&](const SyntaxNode* one) { return operand(*one) == Operand::stable; }))
-    return {};
+    return;
   const DmlHead& change = s_.head.dml;
-  std::string marks;
-  for (const TokenSpan column : columns) {
+  for (const SyntaxNode* const node : columns) {
+    const TokenSpan column = node->span;
     // In RETURNING that name may stand for the stage, whose rows SQLite reads itself.
     const bool is_returned = column.first >= change.returning.first && column.first < change.returning.last;
     if (is_returned && s.symbol(column.first + 1, ".") && same_name(s.name(column.first), change.table)) continue;
@@ -227,51 +226,56 @@ std::string VolatileCalls::marks_for(const SyntaxNode& side, const std::vector<c
       const int flags =
           (is_list || operand(*other) == Operand::no_affinity || !has_affinity(*other) ? VolatileMark::no_affinity : 0) |
           (has_references(s, other) ? VolatileMark::joins : 0) | (seeks ? 0 : VolatileMark::each_row);
-      marks += fmt::format("\"{}\"({}, {}) AND ", internal::volatile_function, s.cut(column), flags);
+      marks.push_back(build::call(internal::volatile_function, {{s, *node}, build::integer(flags)}));
     }
   }
-  return marks;
 }
 
-std::string VolatileCalls::marks_for(const SyntaxNode& term) {
+void VolatileCalls::add_marks(const SyntaxNode& term, build::Subtrees& marks) {
   const ParsedStatement& s = s_;
   if (is_call_of(s, term, {"likely", "unlikely", "likelihood"}) && !term.children.empty()) {
-    std::string marks;
-    for (const SyntaxNode* const inner : term[0].operands(NodeKind::conjunction)) marks += marks_for(*inner);
-    return marks;
+    for (const SyntaxNode* const inner : term[0].operands(NodeKind::conjunction)) add_marks(*inner, marks);
+    return;
   }
   if (term.kind < NodeKind::binary || term.is_negated() ||
       !s.is_any(term.token, {"=", "==", "<", "<=", ">", ">=", "<>", "!=", "IS", "IN", "BETWEEN"}))
-    return {};
+    return;
   const SyntaxNode &left = term[0], &right = term[1];
   // SQLite checks row values again, unless it has split an equality into one for each part.
   const auto seeks = [&](const SyntaxNode& side) {
     return !side.unwrapped().is(NodeKind::row) || s.is_any(term.token, {"=", "==", "IS"});
   };
-  if (term.is(NodeKind::in)) return marks_for(left, {&right}, seeks(left));
-  if (!term.is(NodeKind::between)) return marks_for(left, {&right}, seeks(left)) + marks_for(right, {&left}, seeks(right));
-  return marks_for(left, {&right, &term[2]}, seeks(left)) + marks_for(right, {&left}, false) + marks_for(term[2], {&left}, false);
+  const bool is_between = term.is(NodeKind::between);
+  add_marks(left, is_between ? std::vector{&right, &term[2]} : std::vector{&right}, seeks(left), marks);
+  if (!term.is(NodeKind::in)) add_marks(right, {&left}, !is_between && seeks(right), marks);
+  if (is_between) add_marks(term[2], {&left}, false, marks);
 }
 
-void VolatileCalls::mark_terms(const SyntaxNode& condition, Edits& edits) {
+void VolatileCalls::mark_terms(const SyntaxNode& condition, Replacements& changes) {
   if (condition.is(NodeKind::parentheses) || condition.is(NodeKind::conjunction) || condition.is(NodeKind::disjunction)) {
-    for (const SyntaxNode* const part : condition.children) mark_terms(*part, edits);
-  } else if (std::string marks = marks_for(condition); !marks.empty()) {
-    edits.insert(s_.tokens[condition.span.first].offset, std::move(marks));
+    for (const SyntaxNode* const part : condition.children) mark_terms(*part, changes);
+    return;
   }
+  build::Subtrees marks;
+  add_marks(condition, marks);
+  if (marks.empty()) return;
+  changes.wrap(condition, [marks](const Subtree& own) {
+    build::Subtrees terms = marks;
+    terms.push_back(own);
+    return build::all_of(std::move(terms));
+  });
 }
 
-void VolatileCalls::mark_comparisons(Edits& edits) {
+void VolatileCalls::mark_comparisons(Replacements& changes) {
   if ((!may_have(s_, s_.all(), NodeKind::where) && !may_have(s_, s_.all(), NodeKind::on)) || !in(s_.all())) return;
   for (const SyntaxNode& node : s_.tree().nodes())
-    if (node.is(NodeKind::where) || node.is(NodeKind::on)) mark_terms(node[0], edits);
+    if (node.is(NodeKind::where) || node.is(NodeKind::on)) mark_terms(node[0], changes);
 }
 
-std::string with_volatile_marks(sqlite3* db, const Schema& schema, std::string sql) {
-  const ParsedStatement s = parse_statement(sql);
-  Edits edits{sql};
-  VolatileCalls{db, schema, s}.mark_comparisons(edits);
-  return edits.empty() ? sql : edits.apply();
+StatementPtr with_volatile_marks(sqlite3* db, const Schema& schema, const ParsedStatement& s) {
+  Replacements changes{s};
+  VolatileCalls{db, schema, s}.mark_comparisons(changes);
+  return changes.statement();
 }
 
 std::string without_volatile_marks(std::string text) {

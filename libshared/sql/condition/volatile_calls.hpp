@@ -9,7 +9,10 @@
 #include <vector>
 
 #include "sql/condition/comparison.hpp"
+#include "sql/rewrite/loaded_once.hpp"
 #include "sql/rewrite/rewriter.hpp"
+#include "sql/tree/build.hpp"
+#include "sql/tree/replacements.hpp"
 
 struct sqlite3;
 
@@ -37,14 +40,15 @@ class VolatileCalls {
   bool in(TokenSpan span);
   /// What an UPDATE or DELETE of this text must not evaluate twice.
   LoadedOnce loaded_once(const DmlHead& change);
-  /// Adds a mark for each column that WHERE or ON compares with a volatile operand.
-  void mark_comparisons(Edits& edits);
+  /// Adds a mark for each column that WHERE or ON compares with a volatile operand. A mark belongs next to its
+  /// comparison, so call this before other passes wrap that.
+  void mark_comparisons(Replacements& changes);
 
  private:
   /// A result column or a common table.
   struct Named {
     std::string name;
-    TokenSpan span;
+    const SyntaxNode* node;  // its expression or query
   };
   /// In the order in which they outweigh each other.
   enum class Operand : uint8_t { stable, no_affinity, any_affinity };
@@ -57,11 +61,11 @@ class VolatileCalls {
   Operand result_named(std::string_view name);
   Operand operand(const SyntaxNode& value);
   bool varies(TokenSpan span);
-  bool is_correlated(TokenSpan query);
+  bool is_correlated(const SyntaxNode& subquery);
   bool has_affinity(const SyntaxNode& value);
-  std::string marks_for(const SyntaxNode& side, const std::vector<const SyntaxNode*>& others, bool seeks);
-  std::string marks_for(const SyntaxNode& term);
-  void mark_terms(const SyntaxNode& condition, Edits& edits);
+  void add_marks(const SyntaxNode& side, const std::vector<const SyntaxNode*>& others, bool seeks, build::Subtrees& marks);
+  void add_marks(const SyntaxNode& term, build::Subtrees& marks);
+  void mark_terms(const SyntaxNode& condition, Replacements& changes);
 
   sqlite3* db_;
   const Schema& schema_;
@@ -78,7 +82,7 @@ class VolatileCalls {
 };
 
 /// A view or trigger with mark_comparisons().
-std::string with_volatile_marks(sqlite3* db, const Schema& schema, std::string sql);
+StatementPtr with_volatile_marks(sqlite3* db, const Schema& schema, const ParsedStatement& s);
 /// For the name of a result column, which is its text.
 std::string without_volatile_marks(std::string text);
 

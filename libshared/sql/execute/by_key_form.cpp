@@ -1,7 +1,5 @@
 #include "sql/execute/by_key_form.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 
@@ -14,6 +12,7 @@
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema_text/sqlite_features.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
+#include "sql/tree/build.hpp"
 #include "sql/write/plain_stage.hpp"
 #include "sql/write/stage.hpp"
 
@@ -135,7 +134,7 @@ class ByKeyCompiler {
   /// From the stage, because sessions have their own words for them (SessionOptions::table_text).
   bool read_defaults() {
     const auto takes_default = [&](size_t i) {
-      return expressions_[i].empty() && !table_.columns[i].default_sql.empty() && table_.columns[i].id != table_.rowid_alias;
+      return !expressions_[i] && !table_.columns[i].default_sql.empty() && table_.columns[i].id != table_.rowid_alias;
     };
     size_t i = 0;
     while (i < expressions_.size() && !takes_default(i)) ++i;
@@ -143,13 +142,13 @@ class ByKeyCompiler {
     constexpr int default_field = 4;
     const auto columns = Query::prepare(site_.db, "PRAGMA main.table_info(" + quote_name(stage_name(table_.name)) + ")");
     for (i = 0; columns && i < expressions_.size() && columns->step() == SQLITE_ROW; ++i)
-      if (takes_default(i)) expressions_[i] = "(" + columns->text(default_field) + ")";
+      if (takes_default(i) && !(expressions_[i] = parsed(columns->text(default_field)))) return false;
     return i == expressions_.size();
   }
 
   bool read_expression(const Column& column, const SyntaxNode& value) {
-    std::string& text = expressions_[table_.position(column.id)];
-    if (!text.empty() || !needs_only_row(scope_, value.span)) return false;
+    std::optional<Subtree>& expression = expressions_[table_.position(column.id)];
+    if (expression || !needs_only_row(scope_, value.span)) return false;
     const bool has_comparison = s_.tree().may_have(value.span, [&](const SyntaxNode& node) { return may_compare(node); });
     for (const SyntaxNode& node : s_.tree().nodes()) {
       if (!node.is(NodeKind::column) || node.span.first < value.span.first || node.span.last > value.span.last) continue;
@@ -157,7 +156,7 @@ class ByKeyCompiler {
       if (has_comparison) reads_row_ = true;
       else pass_as_parameter(node);
     }
-    text = edited(value.span);
+    expression = changes_.of(value);
     return true;
   }
 
@@ -191,17 +190,16 @@ class ByKeyCompiler {
   /// That is faster than a cursor, but a parameter has no affinity and no collation.
   void pass_as_parameter(const SyntaxNode& column) {
     form_.read.push_back(table_.position(scope_.column(column)->id));
-    edits_.replace(s_.tokens[column.span.first].offset, s_.tokens[column.token].end(),
-                   " ?" + std::to_string(own_parameters_ + form_.read.size()) + " ");
+    changes_.replace(column, build::parameter(own_parameters_ + form_.read.size()));
   }
 
   bool prepare_expressions() {
     for (size_t i = 0; i < expressions_.size(); ++i)
-      if (!expressions_[i].empty()) form_.assigned.push_back(i);
+      if (expressions_[i]) form_.assigned.push_back(i);
     std::ranges::stable_partition(form_.assigned, [&](size_t i) { return table_.columns[i].id != table_.rowid_alias; });
-    std::string list;
-    for (const size_t position : form_.assigned) list += (list.empty() ? "" : ", ") + expressions_[position];
-    return prepare(form_.expressions, reads_row_ ? list + from_row(scope_.label) : list);
+    build::Subtrees list;
+    for (const size_t position : form_.assigned) list.push_back(*expressions_[position]);
+    return prepare(form_.expressions, {.results = std::move(list), .from = reads_row_ ? from_row(scope_.label) : std::nullopt});
   }
 
   /// As in SQLite, an UPDATE evaluates only those that name an assigned column. Only the text of the stage compares decimals as numbers.
@@ -210,15 +208,19 @@ class ByKeyCompiler {
     const TableDescriptor stage = TableDescriptor::decode(table_.stage_sql.front());
     const auto is_assigned = [&](const std::string& name) {
       const Column* const column = table_.find_column(name);
-      return column != nullptr && !expressions_[table_.position(column->id)].empty();
+      return column != nullptr && expressions_[table_.position(column->id)].has_value();
     };
-    std::string failures;
+    build::Subtrees branches;
     for (const TableDescriptor::Check& check : stage.checks) {
       if (check.has_exceptions || !is_plain_check(check.expression)) return false;
-      if (s_.head.kind == StatementKind::insert || std::ranges::any_of(check.names, is_assigned))
-        failures += fmt::format(" WHEN NOT {} THEN 0", with_postgres_calls_qualified(check.expression));
+      if (s_.head.kind != StatementKind::insert && std::ranges::none_of(check.names, is_assigned)) continue;
+      const auto condition = parsed(with_postgres_calls_qualified(check.expression));
+      if (!condition) return false;
+      branches.append_range(build::Subtrees{build::prefix("NOT", *condition), build::integer(0)});
     }
-    return failures.empty() || prepare(form_.checks, "CASE" + failures + " ELSE 1 END" + from_row(stage_name(table_.name)));
+    if (branches.empty()) return true;
+    branches.push_back(build::integer(1));
+    return prepare(form_.checks, {.results = {build::cases(std::move(branches))}, .from = from_row(stage_name(table_.name))});
   }
 
   /// It means the same in a query. SQLite's date functions do not: they refuse 'now' only in a CHECK.
@@ -234,7 +236,7 @@ class ByKeyCompiler {
   /// RETURNING knows the table by its name, not by its alias.
   bool prepare_returning(const SyntaxNode& results) {
     return needs_only_row({s_, table_, table_.name}, results.span) && !has_effects(s_, results.span) &&
-           prepare(form_.returning, edited(results.span) + from_row(table_.name));
+           prepare(form_.returning, {.results = changes_.of(results).children(), .from = from_row(table_.name)});
   }
 
   /// Internal functions expect a run on a stage.
@@ -245,15 +247,20 @@ class ByKeyCompiler {
     return calls_routine(s.cut(span)) || VolatileCalls{site_.db, schema_, s}.in(span) || s.tree().may_have(span, is_internal);
   }
 
-  std::string edited(TokenSpan span) { return edits_.apply(s_.tokens[span.first].offset, s_.tokens[span.last - 1].end()); }
-
-  std::string from_row(const std::string& label) {
-    form_.one_row = site_.stages.one_row(table_.id);
-    return " FROM " + quote_name(form_.one_row->name()) + " AS " + quote_name(label);
+  /// Of a stored expression. nullopt: it has no tree.
+  std::optional<Subtree> parsed(std::string text) {
+    const ParsedStatement& s = *stored_.emplace_back(parse_owned(std::move(text)));
+    return s.tree().root() != nullptr ? std::optional<Subtree>{{s, *s.tree().root()}} : std::nullopt;
   }
 
-  bool prepare(Query& query, const std::string& selected) const {
-    query = Query::prepare(site_.db, "SELECT " + selected, true).value_or(Query{});
+  std::optional<Subtree> from_row(const std::string& label) {
+    form_.one_row = site_.stages.one_row(table_.id);
+    return build::from(build::table(form_.one_row->name()), label);
+  }
+
+  bool prepare(Query& query, build::Select select) const {
+    if (select.results.empty()) return false;
+    query = Query::prepare(site_.db, *lay_out(build::query(std::move(select))), true).value_or(Query{});
     return bool{query};
   }
 
@@ -264,9 +271,10 @@ class ByKeyCompiler {
   const ParsedStatement& s_{scope_.s};
   const Table& table_{scope_.table};
   const size_t own_parameters_{parameter_names(s_).size()};
-  Edits edits_{site_.edits};
-  std::vector<std::string> expressions_ = std::vector<std::string>(table_.columns.size());  // by position; empty: it has none
-  bool reads_row_ = false;                                                                  // one of them reads the OneRowTable
+  Replacements changes_{site_.changes};
+  std::vector<StatementPtr> stored_;                                        // what parsed() has lent
+  std::vector<std::optional<Subtree>> expressions_{table_.columns.size()};  // by position
+  bool reads_row_ = false;                                                  // one of them reads the OneRowTable
 };
 
 }  // namespace

@@ -9,10 +9,10 @@
 #include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/query.hpp"
+#include "sql/tree/replacements.hpp"
 
 namespace ddb::sql {
 
-class Edits;
 class OneRowTable;
 class Stages;
 
@@ -31,7 +31,7 @@ struct ByKeyForm {
   struct Site {
     sqlite3* db;
     Stages& stages;
-    const Edits& edits;  // of the ordinary statement: they number the parameters, and avoid SQLite's bugs
+    const Replacements& changes;  // of the ordinary statement: they number the parameters, and avoid SQLite's bugs
   };
 
   /// Both of a statement that SQLite has prepared, and that names no temporary object. nullopt: it needs the ordinary path.

@@ -9,6 +9,7 @@
 #include "sql/condition/token_conditions.hpp"
 #include "sql/condition/volatile_calls.hpp"
 #include "sql/parse/assignments.hpp"
+#include "sql/parse/change_clauses.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/schema_text/firing_triggers.hpp"
@@ -92,16 +93,18 @@ SqlResult<Plan> ChangePlanner::plan(const ParsedStatement& s, const Head& head) 
     if (s.head.kind == StatementKind::explain) return of_unknown(s);
     return hosts.empty() ? of_temporary(s) : of_view(s, head);
   }
-  if (const Table* const table = schema_.find_table(dml.table)) return of_table(s, head, *table);
+  if (const Table* const table = schema_.find_table(dml.table))
+    return ChangeClauses::fits(s, dml) ? of_table(s, head, *table) : std::unexpected(refusal_without_tree(s));
   return schema_.find_object(dml.table) != nullptr ? of_view(s, head) : of_unknown(s);
 }
 
 SqlResult<Plan> ChangePlanner::of_temporary(const ParsedStatement& s) const {
   const auto instead = temporary_.triggers().translate(s, schema_);
   if (!instead) return std::unexpected(to_sql_error(instead.error()));
-  Edits edits = *instead ? Edits{s.text} : for_one_query(s);
-  if (*instead) edits.replace(0, s.text.size(), **instead);
-  auto plan = plan_of(s, edits, TemporaryDdlPlan{});
+  const auto prepare_instead = [&] {
+    return Query::prepare(db_, **instead, true).transform_error([](Error error) { return to_sql_error(std::move(error)); });
+  };
+  auto plan = plan_of(s, *instead ? prepare_instead() : prepare_whole(s), TemporaryDdlPlan{});
   if (plan && *instead) plan->columns.clear();
   if (!plan || !changes_rows(s.head.kind)) return plan;
   const auto added = add_programs(s, nullptr, *plan, plan->body.emplace<TemporaryChangePlan>().programs);
@@ -109,22 +112,23 @@ SqlResult<Plan> ChangePlanner::of_temporary(const ParsedStatement& s) const {
 }
 
 SqlResult<Plan> ChangePlanner::of_unknown(const ParsedStatement& s) const {
-  Edits edits = for_one_query(s);
-  return of_triggers(s, edits, {.on_conflict = s.head.dml.on_conflict});
+  return of_triggers(s, prepare_whole(s), {.on_conflict = s.head.dml.on_conflict});
 }
 
 SqlResult<Plan> ChangePlanner::of_view(const ParsedStatement& s, const Head& head) const {
   const DmlHead& dml = head.dml;
   const bool claims = dml.on_conflict != OnConflict::none && dml.on_conflict != OnConflict::abort;
   if (auto ready = stages_.prepare(dml.table, claims); !ready) return std::unexpected(to_sql_error(ready.error()));
-  Edits edits = for_read_tables(s, true);
+  const Replacements changes = for_read_tables(s, true);
   // SQLite 3.40 takes RETURNING for an INSTEAD OF trigger: it would return the rows, and store none.
   if (!dml.returning.empty()) {
-    Edits without = edits;
-    without.replace(s.tokens[dml.returning.first - 1].offset, s.tokens[dml.returning.last - 1].end(), {});
-    if (!Query::prepare(db_, without.apply())) return std::unexpected(prepare_error(s, without));
+    const SyntaxNode* const returning = ChangeClauses::fits(s, dml) ? ChangeClauses{s, dml}.returning : nullptr;
+    if (returning == nullptr) return std::unexpected(refusal_without_tree(s));
+    Replacements without = changes;
+    without.remove(*returning);
+    if (const auto judged = prepare(s, without); !judged) return std::unexpected(judged.error());
   }
-  auto plan = of_triggers(s, edits, {.on_conflict = dml.on_conflict, .claims = claims});
+  auto plan = of_triggers(s, prepare(s, changes), {.on_conflict = dml.on_conflict, .claims = claims});
   // RT1: RETURNING does not see what the view's functions write. A rule's RETURNING reads just that.
   const auto is_program = [&](const Trigger* trigger) { return programs_.runs(*trigger); };
   if (auto* const change = plan ? plan->as<ViewChangePlan>() : nullptr;
@@ -135,19 +139,19 @@ SqlResult<Plan> ChangePlanner::of_view(const ParsedStatement& s, const Head& hea
 }
 
 /// The statement writes no stage itself, though its triggers may.
-SqlResult<Plan> ChangePlanner::of_triggers(const ParsedStatement& s, Edits& edits, Staging staging) const {
-  if (s.head.kind == StatementKind::explain) return plan_of(s, edits, ExplainPlan{});
-  auto plan = plan_of(s, edits, ViewChangePlan{.staging = staging});
+SqlResult<Plan> ChangePlanner::of_triggers(const ParsedStatement& s, SqlResult<Query> query, Staging staging) const {
+  if (s.head.kind == StatementKind::explain) return plan_of(s, std::move(query), ExplainPlan{});
+  auto plan = plan_of(s, std::move(query), ViewChangePlan{.staging = staging});
   if (!plan || !changes_rows(s.head.kind)) return plan;
   const auto added = add_programs(s, nullptr, *plan, std::get<ViewChangePlan>(plan->body).programs);
   return added ? std::move(plan) : std::unexpected(added.error());
 }
 
 SqlResult<Plan> ChangePlanner::of_table(const ParsedStatement& s, const Head& head, const Table& table) const {
-  const auto changed = author_ == Author::row_change ? std::nullopt : with_new_values(s, head, table, schema_, programs_, db_);
+  const auto changed = author_ == Author::row_change ? nullptr : with_new_values(s, head, table, schema_, programs_, db_);
   if (!changed) return std::unexpected(changed.error());
   if (!*changed) return must_convert(s, table) ? with_types(s, head, table) : on_stage(s, head, table);
-  const ParsedStatement own = parse_statement(**changed);
+  const ParsedStatement& own = **changed;
   auto plan = with_types(own, explained_head(own), table);
   if (plan) plan->parameters = parameter_names(s);
   else plan.error().position.reset();
@@ -163,10 +167,9 @@ bool ChangePlanner::must_convert(const ParsedStatement& s, const Table& table) c
 }
 
 SqlResult<Plan> ChangePlanner::with_types(const ParsedStatement& s, const Head& head, const Table& table) const {
-  const auto text = with_typed_values(s, head.dml, table);
-  if (!text) return on_stage(s, head, table);
-  const ParsedStatement typed = parse_statement(*text);
-  auto plan = on_stage(typed, explained_head(typed), table);
+  const StatementPtr typed = with_typed_values(s, head.dml, table);
+  if (!typed) return on_stage(s, head, table);
+  auto plan = on_stage(*typed, explained_head(*typed), table);
   if (!plan) {
     plan.error().position.reset();
     return std::unexpected(plan.error().sqlstate == "0A000" ? plan.error() : refusal(s, head.dml, table, plan.error()));
@@ -182,38 +185,37 @@ SqlResult<Plan> ChangePlanner::with_types(const ParsedStatement& s, const Head& 
 SqlResult<Plan> ChangePlanner::on_stage(const ParsedStatement& s, const Head& head, const Table& table) const {
   const Staging staging = staging_of(s, head, table);
   if (auto ready = stages_.prepare(table.name, staging.claims); !ready) return refuse(ready.error());
-  const Edits edits = for_read_tables(s, true);
-  auto rewritten = for_stage(s, head, table, edits, staging);
-  if (!rewritten) return std::unexpected(rewritten.error());
-  auto plan = plan_of(s, rewritten->edits, TableChangePlan{.table = table.id, .staging = staging});
+  const Replacements changes = for_read_tables(s, true);
+  Replacements staged = changes;
+  const auto load = move_to_stage(s, head, table, staging, staged);
+  if (!load) return std::unexpected(load.error());
+  auto plan = plan_of(s, prepare(s, staged), TableChangePlan{.table = table.id, .staging = staging});
   if (!plan) return std::unexpected(refusal(s, head.dml, table, plan.error()));
   if (s.head.kind == StatementKind::explain) {
     plan->body = ExplainPlan{};
-    if (rewritten->load.empty() || !s.head.explains_plan) return plan;
+    if (!*load || !s.head.explains_plan) return plan;
     // The load finds the rows, not the stage.
-    if (auto load = Query::prepare(db_, "EXPLAIN QUERY PLAN " + rewritten->load, true)) plan->main = *std::move(load);
+    if (auto shown = Query::prepare(db_, lay_out((*load)->query, &s))) plan->main = *std::move(shown);
     return plan;
   }
   auto& change = std::get<TableChangePlan>(plan->body);
   if (head.kind == StatementKind::insert) {
     change.rows = insertion_of(s, table);
   } else {
-    auto search = search_of(s, table, rewritten->load, *plan);
+    auto search = search_of(s, table, (*load)->query, *plan);
     if (!search) return std::unexpected(search.error());
     change.rows = *std::move(search);
   }
   if (auto added = add_programs(s, &table, *plan, change.programs); !added) return std::unexpected(added.error());
   if (Insertion* const rows = plan->insertion()) rows->can_lift &= !change.programs.triggers && !plan->calls;
-  if (!change.programs.each_row && author_ != Author::row_change) add_shortcuts(s, table, edits, *plan);
+  if (!change.programs.each_row && author_ != Author::row_change) add_shortcuts(s, table, changes, *plan);
   return plan;
 }
 
 Staging ChangePlanner::staging_of(const ParsedStatement& s, const Head& head, const Table& table) const {
   const DmlHead& dml = head.dml;
-  // needs_claims() parses the table's definition.
-  const bool resolves = !dml.upsert.empty() || dml.on_conflict != OnConflict::none || descriptor_of(table).has_conflict_clause;
   Staging staging{.on_conflict = dml.on_conflict,
-                  .claims = head.kind != StatementKind::erase && resolves && needs_claims(dml, table),
+                  .claims = head.kind != StatementKind::erase && needs_claims(dml, table),
                   .only_ignores = dml.upsert.empty() ? dml.on_conflict == OnConflict::ignore : never_updates(s, dml)};
   const auto is_program = [&](const Trigger& trigger) { return programs_.runs(trigger); };
   if (options_.statement_snapshots && allows_snapshot(schema_, table, events_of(head, table), is_program))
@@ -222,32 +224,32 @@ Staging ChangePlanner::staging_of(const ParsedStatement& s, const Head& head, co
   return staging;
 }
 
-/// Returns the edits that turn the statement into one on the stage, and the query that loads its rows.
-SqlResult<RewrittenDml> ChangePlanner::for_stage(const ParsedStatement& s, const Head& head, const Table& table,
-                                                 const Edits& edits, const Staging& staging) const {
+/// Makes the changes those of the statement on the stage, and returns the query that loads its rows.
+SqlResult<std::optional<RowLoad>> ChangePlanner::move_to_stage(const ParsedStatement& s, const Head& head, const Table& table,
+                                                               const Staging& staging, Replacements& changes) const {
   const bool searches = head.kind != StatementKind::insert;
   LoadedOnce once = searches ? VolatileCalls{db_, schema_, s}.loaded_once(head.dml) : LoadedOnce{};
   once.rows |= searches && names_temporary(s) && temporary_.has_view();
   once.rows |= may_choose_otherwise(s, head.dml, {table, schema_, &temporary_}, staging.snapshot != Staging::Snapshot::none);
   if (author_ == Author::row_change) once = {};  // its row is chosen already, and no load may run that would note it
   if (once.rows) {                               // SQLite judges the whole statement, which is about to be taken apart
-    Edits whole = rewrite_dml(s, head, table, edits, Place::top).edits;
+    Replacements whole = changes;
+    sql::move_to_stage(s, head, table, whole, Place::top);
     if (auto judged = prepare(s, whole); !judged) return std::unexpected(refusal(s, head.dml, table, judged.error()));
   }
-  RewrittenDml rewritten = rewrite_dml(s, head, table, edits, Place::top, once);
-  if (!searches) return rewritten;
-  if (Edits with_tokens = edits; name_token_conditions(s, schema_, with_tokens)) {  // only the load reads an index
-    std::string load = rewrite_dml(s, head, table, std::move(with_tokens), Place::top, once).load;
-    if (Query::prepare(db_, load)) rewritten.load = std::move(load);
-  }
-  return rewritten;
+  if (!searches) return sql::move_to_stage(s, head, table, changes, Place::top);
+  Replacements with_tokens = changes;
+  const auto load = sql::move_to_stage(s, head, table, changes, Place::top, once);
+  if (!name_token_conditions(s, schema_, with_tokens)) return load;
+  const auto narrowed = sql::move_to_stage(s, head, table, with_tokens, Place::top, once);  // only the load reads an index
+  return Query::prepare(db_, *lay_out(narrowed->query)) ? narrowed : load;
 }
 
-SqlResult<Search> ChangePlanner::search_of(const ParsedStatement& s, const Table& table, const std::string& load,
+SqlResult<Search> ChangePlanner::search_of(const ParsedStatement& s, const Table& table, const Subtree& load,
                                            const Plan& plan) const {
   const DmlHead& dml = s.head.dml;
   const bool deletes = s.head.kind == StatementKind::erase;
-  auto query = Query::prepare(db_, load, true);
+  auto query = Query::prepare(db_, lay_out(load));
   if (!query) return std::unexpected(to_sql_error(query.error()));
   Search search{.load = *std::move(query)};
   if (goes_in_pieces(s, s.head, {table, schema_, &temporary_}) && !has_volatile_query(s, {db_, schema_, s}))
@@ -272,30 +274,30 @@ Insertion ChangePlanner::insertion_of(const ParsedStatement& s, const Table& tab
 }
 
 /// Adds the ways in which a change can do without the stage, or without having all its rows there.
-void ChangePlanner::add_shortcuts(const ParsedStatement& s, const Table& table, const Edits& edits, Plan& plan) const {
+void ChangePlanner::add_shortcuts(const ParsedStatement& s, const Table& table, const Replacements& changes, Plan& plan) const {
   auto& change = std::get<TableChangePlan>(plan.body);
   plan.reuses_snapshot = !plan.calls && !schema_.has_triggers(table.name) && reads_before_it_writes(s, table);
   if (Insertion* const rows = plan.insertion()) {
     const size_t programs = change.programs.triggers ? change.programs.triggers->all.size() : 0;  // they run after all rows (RT3)
     // The rows of a source are inserted by a statement whose privileges are checked, which the executor's own must not be.
     if (author_ == Author::client && schema_.triggers_of(table.name).size() <= programs)
-      rows->source = source_of(s, table, edits);
+      rows->source = source_of(s, table, changes);
     rows->plain = PlainInsert::of(s, table, schema_);
   }
-  if (!plan.reads_temporary) change.by_key = ByKey::of(ByKeyForm::of_change(s, schema_, {db_, stages_, edits}));
+  if (!plan.reads_temporary) change.by_key = ByKey::of(ByKeyForm::of_change(s, schema_, {db_, stages_, changes}));
   if (change.by_key || (plan.search() != nullptr && plan.search()->pieces != Search::Pieces::none)) return;
   const auto form = row_by_row_form(s, s.head, {table, schema_, &temporary_}, change.staging.snapshot != Staging::Snapshot::none);
   const bool is_late = form == RowByRowForm::values_late && !plan.reads_temporary;  // a write would end a temporary table's scan
   if (form == RowByRowForm::values_first || is_late) change.overflow = {std::string{s.text}, is_late};
 }
 
-std::optional<Insertion::Source> ChangePlanner::source_of(const ParsedStatement& s, const Table& table, Edits edits) const {
-  const auto split = split_insert(s, s.head, table, schema_, edits);
-  auto query = split ? Query::prepare(db_, split->source, true) : std::unexpected(Error{});
+std::optional<Insertion::Source> ChangePlanner::source_of(const ParsedStatement& s, const Table& table,
+                                                          const Replacements& changes) const {
+  const auto source = separate_source(s, table, schema_, changes);
+  auto query = source ? Query::prepare(db_, lay_out(*source)) : std::unexpected(Error{});
   if (!query) return std::nullopt;
-  std::string text = split->before + "VALUES (";
-  for (int i = 1; i <= query->columns(); ++i) text += (i == 1 ? "?" : ", ?") + std::to_string(i);
-  return Insertion::Source{*std::move(query), text + ")" + split->behind};
+  std::string text{insert_of_one_row(s, static_cast<size_t>(query->columns()))->text};
+  return Insertion::Source{*std::move(query), std::move(text)};
 }
 
 /// Also notes whether the plan calls functions. `table`: nullptr unless the target is a stored one.
@@ -336,8 +338,17 @@ SqlResult<void> ChangePlanner::add_programs(const ParsedStatement& s, const Tabl
 
 /// SQLite's words about the user's own text, where it refuses that too: the rewritten one may have other columns.
 SqlError ChangePlanner::refusal(const ParsedStatement& s, const DmlHead& head, const Table& table, SqlError error) const {
-  Edits edits = rename_target(s, head, table);
-  return Query::prepare(db_, edits.apply()) ? std::move(error) : prepare_error(s, edits);
+  const auto judged = prepare(s, rename_target(s, head, table));
+  return judged ? std::move(error) : judged.error();
+}
+
+/// Mostly SQLite finds a syntax error. Otherwise it would only say that a read table cannot be changed.
+SqlError ChangePlanner::refusal_without_tree(const ParsedStatement& s) const {
+  const auto judged = prepare(s, Replacements{s});
+  if (!judged && (judged.error().position || judged.error().sqlstate == "42601" || judged.error().sqlstate == "54001"))
+    return judged.error();
+  return to_sql_error(
+      {SqlState::statement_too_complex, "the statement is nested too deeply", "compute its inner parts in earlier statements"});
 }
 
 }  // namespace ddb::sql

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "sql/execute/planning_context.hpp"
+#include "sql/rewrite/stage_change.hpp"
 
 namespace ddb::sql {
 
@@ -18,19 +19,20 @@ class ChangePlanner : private PlanningContext {
 
  private:
   SqlResult<Plan> of_view(const ParsedStatement& s, const Head& head) const;
-  SqlResult<Plan> of_triggers(const ParsedStatement& s, Edits& edits, Staging staging) const;
+  SqlResult<Plan> of_triggers(const ParsedStatement& s, SqlResult<Query> query, Staging staging) const;
   SqlResult<Plan> of_table(const ParsedStatement& s, const Head& head, const Table& table) const;
   bool must_convert(const ParsedStatement& s, const Table& table) const;
   SqlResult<Plan> with_types(const ParsedStatement& s, const Head& head, const Table& table) const;
   SqlResult<Plan> on_stage(const ParsedStatement& s, const Head& head, const Table& table) const;
   Staging staging_of(const ParsedStatement& s, const Head& head, const Table& table) const;
-  SqlResult<RewrittenDml> for_stage(const ParsedStatement& s, const Head& head, const Table& table, const Edits& edits,
-                                    const Staging& staging) const;
-  SqlResult<Search> search_of(const ParsedStatement& s, const Table& table, const std::string& load, const Plan& plan) const;
+  SqlResult<std::optional<RowLoad>> move_to_stage(const ParsedStatement& s, const Head& head, const Table& table,
+                                                  const Staging& staging, Replacements& changes) const;
+  SqlResult<Search> search_of(const ParsedStatement& s, const Table& table, const Subtree& load, const Plan& plan) const;
   Insertion insertion_of(const ParsedStatement& s, const Table& table) const;
-  void add_shortcuts(const ParsedStatement& s, const Table& table, const Edits& edits, Plan& plan) const;
-  std::optional<Insertion::Source> source_of(const ParsedStatement& s, const Table& table, Edits edits) const;
+  void add_shortcuts(const ParsedStatement& s, const Table& table, const Replacements& changes, Plan& plan) const;
+  std::optional<Insertion::Source> source_of(const ParsedStatement& s, const Table& table, const Replacements& changes) const;
   SqlResult<void> add_programs(const ParsedStatement& s, const Table* table, Plan& plan, ChangePrograms& programs) const;
+  SqlError refusal_without_tree(const ParsedStatement& s) const;
   SqlError refusal(const ParsedStatement& s, const DmlHead& head, const Table& table, SqlError error) const;
 };
 

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "sql/rewrite/stage_change.hpp"
+
 namespace ddb::sql {
 
 SqlResult<std::shared_ptr<Plan>> InternalPlans::of(const std::string& sql, bool whole) {

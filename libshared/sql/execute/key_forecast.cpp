@@ -11,6 +11,8 @@
 #include "sql/parse/function_traits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/row/index_entries.hpp"
+#include "sql/tree/build.hpp"
+#include "sql/tree/parameters.hpp"
 #include "sql/write/plain_stage.hpp"
 
 namespace ddb::sql {
@@ -20,7 +22,7 @@ class KeyForecast::Builder {
  public:
   Builder(const ParsedStatement& s, const Schema& schema, optimize::FunctionKinds& functions, KeyForecast& out)
       : s_{s}, schema_{schema}, functions_{functions}, out_{out} {
-    number_parameters(s_, edits_);
+    number_parameters(s_, numbered_);
   }
 
   bool read(const SyntaxNode& root) {
@@ -163,7 +165,7 @@ class KeyForecast::Builder {
     if (node.is(NodeKind::column) || s_.tree().may_have(node.span, varies) ||
         functions_.of_span(s_, node.span) != optimize::FunctionKind::deterministic)
       return std::nullopt;
-    auto query = Query::prepare(functions_.db(), "SELECT " + edits_.apply(begin, end), true);
+    auto query = Query::prepare(functions_.db(), *lay_out(build::query({.results = {numbered_.of(node)}})), true);
     if (!query) return std::nullopt;
     out.query = *std::move(query);
     return out;
@@ -174,7 +176,7 @@ class KeyForecast::Builder {
   optimize::FunctionKinds& functions_;
   KeyForecast& out_;
   const std::vector<ParameterUse> uses_ = parameter_uses(s_);
-  Edits edits_{s_.text};
+  Replacements numbered_{s_};
 };
 
 std::optional<KeyForecast> KeyForecast::of(std::string_view sql, const Schema& schema, optimize::FunctionKinds& functions) {

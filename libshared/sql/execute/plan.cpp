@@ -12,4 +12,9 @@ const Query* Plan::report_query() const {
 
 bool Plan::is_busy() const { return is_running || sqlite3_stmt_busy(main.get()) != 0; }
 
+void Plan::drop_statements() {
+  main.take_statement();
+  if (Search* const rows = search()) rows->load.take_statement();
+}
+
 }  // namespace ddb::sql

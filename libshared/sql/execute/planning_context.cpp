@@ -15,9 +15,11 @@
 #include "sql/read/long_conditions.hpp"
 #include "sql/rewrite/decimal_results.hpp"
 #include "sql/rewrite/explicit_collations.hpp"
+#include "sql/rewrite/read_names.hpp"
 #include "sql/rewrite/row_lists.hpp"
 #include "sql/rewrite/sqlite_bugs.hpp"
 #include "sql/schema_text/typed_table.hpp"
+#include "sql/tree/parameters.hpp"
 #include "sql/write/typed_values.hpp"
 
 namespace ddb::sql {
@@ -38,8 +40,7 @@ bool is_decimal_everywhere(const ParsedStatement& s, const Schema& schema, std::
 
 }  // namespace
 
-SqlResult<Plan> PlanningContext::plan_of(const ParsedStatement& s, Edits& edits, Plan::Body body) const {
-  auto query = prepare(s, edits);
+SqlResult<Plan> PlanningContext::plan_of(const ParsedStatement& s, SqlResult<Query> query, Plan::Body body) const {
   if (!query) return std::unexpected(query.error());
   std::vector<ColumnInfo> columns;
   for (int i = 0; i < query->columns(); ++i) {
@@ -57,41 +58,36 @@ SqlResult<Plan> PlanningContext::plan_of(const ParsedStatement& s, Edits& edits,
               .reads_temporary = names_temporary(s)};
 }
 
-SqlResult<Query> PlanningContext::prepare(const ParsedStatement& s, Edits& edits) const {
-  auto query = Query::prepare(db_, edits.apply(), true);
-  if (!query) return std::unexpected(prepare_error(s, edits));
-  return *std::move(query);
-}
-
-SqlError PlanningContext::prepare_error(const ParsedStatement& s, const Edits& edits) const {
-  Error error = sqlite_error(db_);
+SqlResult<Query> PlanningContext::prepare(const ParsedStatement& s, const Replacements& changes) const {
+  auto query = Query::prepare(db_, changes.statement());
+  if (query) return *std::move(query);
   const int offset = sqlite3_error_offset(db_);
-  if (offset < 0) return to_sql_error(std::move(error));
-  return error_at(s, edits.original_offset(static_cast<size_t>(offset)), std::move(error));
+  if (offset < 0) return std::unexpected(to_sql_error(sqlite_error(db_)));
+  return std::unexpected(error_at(s, changes.written_offset(static_cast<size_t>(offset)), sqlite_error(db_)));
 }
 
-Edits PlanningContext::for_read_tables(const ParsedStatement& s, bool numbered) const {
-  Edits edits{s.text};
-  if (numbered) number_parameters(s, edits);
-  balance_conditions(s, edits);
-  replace_names(s, schema_, edits);
-  temporary_.triggers().replace_names(s, edits);
-  replace_not_indexed(s, schema_, edits);
-  keep_row_lists_whole(s, schema_, edits, temporary_.used());
-  keep_explicit_collations(s, edits);
-  avoid_sqlite_bugs(s, schema_, edits, {options_.converts_values, temporary_names(temporary_), db_});
-  VolatileCalls{db_, schema_, s}.mark_comparisons(edits);
+Replacements PlanningContext::for_read_tables(const ParsedStatement& s, bool numbered) const {
+  Replacements changes{s};
+  if (numbered) number_parameters(s, changes);
+  balance_conditions(s, changes);
+  VolatileCalls{db_, schema_, s}.mark_comparisons(changes);
+  replace_names(s, schema_, changes);
+  temporary_.triggers().replace_names(s, changes);
+  replace_not_indexed(s, schema_, changes);
+  keep_row_lists_whole(s, schema_, changes, temporary_.used());
+  keep_explicit_collations(s, changes);
+  avoid_sqlite_bugs(s, schema_, changes, {options_.converts_values, temporary_names(temporary_), db_});
   if (has_decimals_ && !options_.tells_decimals)
-    compare_as_numbers(s, [&](std::string_view column) { return is_decimal_everywhere(s, schema_, column); }, edits);
-  return edits;
+    compare_as_numbers(s, [&](std::string_view column) { return is_decimal_everywhere(s, schema_, column); }, changes);
+  return changes;
 }
 
-Edits PlanningContext::for_one_query(const ParsedStatement& s) const {
-  Edits edits = for_read_tables(s, false);
+SqlResult<Query> PlanningContext::prepare_whole(const ParsedStatement& s) const {
+  const Replacements changes = for_read_tables(s, false);
   // Where a hidden column is out of reach, the expression was of another table.
-  Edits with_tokens = edits;
-  if (name_token_conditions(s, schema_, with_tokens) && Query::prepare(db_, with_tokens.apply())) return with_tokens;
-  return edits;
+  if (Replacements with_tokens = changes; name_token_conditions(s, schema_, with_tokens))
+    if (auto query = prepare(s, with_tokens)) return query;
+  return prepare(s, changes);
 }
 
 StatementEffects PlanningContext::all_effects_of(const ParsedStatement& s) const {

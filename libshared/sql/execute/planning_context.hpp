@@ -7,6 +7,7 @@
 #include "sql/execute/session_options.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/rewrite/rewriter.hpp"
+#include "sql/tree/replacements.hpp"
 #include "sql/write/stage.hpp"
 #include "sql/write/temporary.hpp"
 
@@ -21,16 +22,15 @@ enum class Author : uint8_t {
 
 /// Made for one statement. The planners derive from it privately.
 struct PlanningContext {
-  /// Returns the plan of the edited text, without the details of its body. Errors: SQLite's, at their place in `s`.
-  SqlResult<Plan> plan_of(const ParsedStatement& s, Edits& edits, Plan::Body body) const;
-  SqlResult<Query> prepare(const ParsedStatement& s, Edits& edits) const;
-  /// The connection's last error, at its place in `s`.
-  SqlError prepare_error(const ParsedStatement& s, const Edits& edits) const;
+  /// Returns the plan of `s` that has this main query, without the details of its body.
+  SqlResult<Plan> plan_of(const ParsedStatement& s, SqlResult<Query> query, Plan::Body body) const;
+  /// Prepares the statement with the changes. Errors: SQLite's, at their place in `s`.
+  SqlResult<Query> prepare(const ParsedStatement& s, const Replacements& changes) const;
 
-  /// Returns the edits that read tables need in any text. `numbered`: they also number the parameters.
-  Edits for_read_tables(const ParsedStatement& s, bool numbered) const;
-  /// The same for a text that SQLite runs as a whole, in which conditions may also use indexes of tokens.
-  Edits for_one_query(const ParsedStatement& s) const;
+  /// Returns the changes that read tables need in any statement. `numbered`: they also number the parameters.
+  Replacements for_read_tables(const ParsedStatement& s, bool numbered) const;
+  /// Prepares a statement that SQLite runs as a whole, in which conditions may also use indexes of tokens.
+  SqlResult<Query> prepare_whole(const ParsedStatement& s) const;
 
   /// Also those of the temporary objects that it names.
   StatementEffects all_effects_of(const ParsedStatement& s) const;

@@ -98,6 +98,7 @@ SqlResult<Plan> Preparer::make_unchecked(const ParsedStatement& s) {
   }
   if (!made) return made;
   made->forms = forms;
+  if (made->by_key() != nullptr) made->drop_statements();
   const ViewPath* const path = path_of_target(s, work_.planner().view_paths());
   if (path != nullptr && path->has_check && made->changes() && !made->columns.empty()) made->columns.pop_back();
   return made;
@@ -110,7 +111,7 @@ SqlResult<Plan> Preparer::make_with_policies(const ParsedStatement& s, SqlError 
     return std::unexpected(std::move(refusal));
   const auto secured = privileges_.authorizer().secured(s, *policies);
   if (!secured) return std::unexpected(as_unsupported(secured.error()));
-  auto made = make_unchecked(parse_statement(secured->sql));
+  auto made = make_unchecked(*secured->statement);
   if (!made) return made.error().position.reset(), std::move(made);
   made->clearance.secured = secured->table;
   if (secured->has_check) made->columns.pop_back();
@@ -147,12 +148,12 @@ SqlResult<BoundPlan> Preparer::bind(const Request& request) {
 
 /// It waits for statistics although its timestamp is given: the sender has planned with them.
 SqlResult<BoundPlan> Preparer::bind_fragment(const Request& request) {
-  const ParsedStatement s = parse_statement(request.sql);
-  if (s.head.kind != StatementKind::select) return refuse(SqlState::general_error, "a fragment must be a query");
-  BoundPlan bound{std::make_shared<Plan>(Plan{.body = PartPlan{}, .forms = work_.planner().forms_of(s)})};
+  const StatementPtr s = parse_owned(std::string{request.sql});
+  if (s->head.kind != StatementKind::select) return refuse(SqlState::general_error, "a fragment must be a query");
+  BoundPlan bound{std::make_shared<Plan>(Plan{.body = PartPlan{}, .forms = work_.planner().forms_of(*s)})};
   Plan& plan = *bound.plan;
   work_.tables().expect(plan.forms);
-  auto query = Query::prepare(work_.db(), request.sql);
+  auto query = Query::prepare(work_.db(), s);
   if (!query) return std::unexpected(to_sql_error(query.error()));
   plan.main = *std::move(query);
   for (const Parameter& one : request.parameters) bound.values.push_back(codec::to_view(one.value));

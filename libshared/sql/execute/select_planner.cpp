@@ -3,6 +3,8 @@
 #include <utility>
 
 #include "sql/bind/sources.hpp"
+#include "sql/tree/build.hpp"
+#include "sql/tree/parameters.hpp"
 
 namespace ddb::sql {
 
@@ -13,12 +15,12 @@ bool has_call(const ParsedStatement& s, TokenSpan span, std::string_view functio
 }
 
 /// The innermost calls of pg_ahead(). Those that only read come before all that call functions.
-std::vector<TokenSpan> ahead_calls(const ParsedStatement& s) {
-  std::vector<TokenSpan> calls;
+std::vector<const SyntaxNode*> ahead_calls(const ParsedStatement& s) {
+  std::vector<const SyntaxNode*> calls;
   for (const SyntaxNode& node : s.tree().nodes()) {
     if (!node.is(NodeKind::call) || !s.is(node.token, internal::ahead_function)) continue;
     if (!has_call(s, {node.token + 1, node.span.last}, internal::ahead_function))
-      calls.insert(has_call(s, node.span, call_function) ? calls.end() : calls.begin(), node.span);
+      calls.insert(has_call(s, node.span, call_function) ? calls.end() : calls.begin(), &node);
   }
   return calls;
 }
@@ -26,8 +28,7 @@ std::vector<TokenSpan> ahead_calls(const ParsedStatement& s) {
 }  // namespace
 
 SqlResult<Plan> SelectPlanner::plan(const ParsedStatement& s) {
-  Edits edits = for_one_query(s);
-  auto plan = plan_of(s, edits, SelectPlan{});
+  auto plan = plan_of(s, prepare_whole(s), SelectPlan{});
   if (!plan) return plan;
   if (plan->effects.calls_routine) plan->calls = calls_of(s, plan->parameters.size());
   else plan->body = ways_of(s, *plan);
@@ -47,15 +48,15 @@ RoutineUse SelectPlanner::calls_of(const ParsedStatement& s, size_t parameters) 
   }
   use.has_cursors |= use.reads_relations;
   use.has_marked_calls = tree.may_have(s.all(), [&](const SyntaxNode& node) { return is_marked_call(s, node); });
-  for (const TokenSpan call : ahead_calls(s)) {
-    const size_t begin = s.tokens[call.first].offset, end = s.tokens[call.last - 1].end();
-    Edits edits{s.text};
-    number_parameters(s, edits);
-    auto ahead = Query::prepare(db_, "SELECT " + edits.apply(begin, end), true);
+  for (const SyntaxNode* const call : ahead_calls(s)) {
+    Replacements changes{s};
+    number_parameters(s, changes);
+    auto ahead = Query::prepare(db_, *lay_out(build::query({.results = {changes.of(*call)}})), true);
     if (!ahead) continue;  // it reads a part of WITH
     use.ahead = *std::move(ahead);
-    use.behind = edits.apply(0, begin) + "?" + std::to_string(parameters + 1) + edits.apply(end, s.text.size());
-    use.has_cursors = tree.may_have(call, [](const SyntaxNode& node) { return node.is(NodeKind::from); });
+    changes.replace(*call, build::parameter(parameters + 1));
+    use.behind = changes.statement()->text;
+    use.has_cursors = tree.may_have(call->span, [](const SyntaxNode& node) { return node.is(NodeKind::from); });
     return use;
   }
   if (use.has_marked_calls) use.behind = s.text;

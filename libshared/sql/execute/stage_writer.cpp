@@ -6,6 +6,7 @@
 
 #include "base/cause.hpp"
 #include "sql/execute/draft_indexes.hpp"
+#include "sql/rewrite/stage_change.hpp"
 #include "sql/write/dry_pass.hpp"
 #include "sql/write/pieces.hpp"
 

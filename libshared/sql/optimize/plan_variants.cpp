@@ -46,8 +46,9 @@ PlanVariants::PlanVariants(const Connection& connection, const std::vector<Query
 
 void PlanVariants::add_slot(const Connection& connection, Query& query) {
   const std::string_view written = sqlite3_sql(query.get());
-  if (std::ranges::search(written, std::string_view{"from"}, {}, lower).empty()) return;
-  const StatementPtr parsed = parse_owned(std::string{written});
+  StatementPtr parsed = query.take_statement();
+  if (!parsed && std::ranges::search(written, std::string_view{"from"}, {}, lower).empty()) return;
+  if (!parsed) parsed = parse_owned(std::string{written});
   if (parsed->tree().root() == nullptr) return;
   const Knowledge knowledge{connection.names, connection.functions, constants_, statistics_};
   RulePipeline tree{with_numbered_parameters(parsed), knowledge};
@@ -111,7 +112,7 @@ PlanVariants::Variant PlanVariants::make_variant(const Connection& connection) {
   PlanHints hints;
   bool has_hints = false;
   std::optional<double> loaded_rows;
-  std::vector<std::string> written, rewritten;
+  std::vector<StatementPtr> rewritten;
   for (const Slot& slot : slots_) {
     RulePipeline tree{slot.expanded, knowledge};
     const auto apply = [&](Mechanism mechanism, Rule& rule, bool nested = true) {
@@ -131,8 +132,7 @@ PlanVariants::Variant PlanVariants::make_variant(const Connection& connection) {
     apply(Mechanism::limits, bound_partial_order);
     apply(Mechanism::null_order, name_sort_keys);
     apply(Mechanism::numeric_sums, pack_numeric_sums);
-    written.push_back(slot.written);
-    rewritten.push_back(tree->statement == slot.expanded ? slot.written : std::string{tree->s.text});
+    rewritten.push_back(tree->statement != slot.expanded ? tree->statement : nullptr);
   }
   variant.guards = constants_.take_guards();
   for (const Slot& slot : slots_) {
@@ -140,18 +140,19 @@ PlanVariants::Variant PlanVariants::make_variant(const Connection& connection) {
     hints.adds_up = !changes_ && &slot != &slots_.front();  // the second query of a SELECT is the probe of its totals
     variant.hints.push_back(has_hints ? std::make_shared<const PlanHints>(hints) : nullptr);
   }
-  if (rewritten != written && prepare(connection, rewritten, variant)) return variant;
+  if (std::ranges::count(rewritten, nullptr) < std::ssize(rewritten) && prepare(connection, rewritten, variant)) return variant;
   variant.reads_extremes = false;
-  if (has_hints) prepare(connection, written, variant);
+  if (has_hints) prepare(connection, std::vector<StatementPtr>(slots_.size()), variant);
   return variant;
 }
 
-/// All of them, or none.
-bool PlanVariants::prepare(const Connection& connection, const std::vector<std::string>& texts, Variant& variant) const {
+/// All of them, or none. Where `rewritten` has nullptr, the slot keeps its text.
+bool PlanVariants::prepare(const Connection& connection, const std::vector<StatementPtr>& rewritten, Variant& variant) const {
   std::vector<Query> queries;
-  for (size_t i = 0; i < texts.size(); ++i) {
+  for (size_t i = 0; i < rewritten.size(); ++i) {
     connection.tables.use_hints(variant.hints[i]);
-    auto query = Query::prepare(connection.db, texts[i], true);
+    auto query = rewritten[i] ? Query::prepare(connection.db, *rewritten[i], true)
+                              : Query::prepare(connection.db, slots_[i].written, true);
     connection.tables.use_hints(nullptr);
     if (!query || query->columns() != slots_[i].query->columns()) return false;
     queries.push_back(*std::move(query));

@@ -64,7 +64,7 @@ class PlanVariants {
 
   void add_slot(const Connection& connection, Query& query);
   Variant make_variant(const Connection& connection);
-  bool prepare(const Connection& connection, const std::vector<std::string>& texts, Variant& variant) const;
+  bool prepare(const Connection& connection, const std::vector<StatementPtr>& rewritten, Variant& variant) const;
   void swap_queries();
 
   const bool changes_;

@@ -41,7 +41,7 @@ bool is_shadowed(const Rewrite& rewrite, const std::string& name) {
 
 /// nullopt: it would mean something else in the statement.
 std::optional<Subtree> query_of_view(Rewrite& rewrite, const View& view) {
-  const StatementPtr create = parse_owned(view_definition(view, rewrite.names.relations().schema, rewrite.functions.db()));
+  const StatementPtr create = view_definition(view, rewrite.names.relations().schema, rewrite.functions.db());
   const SyntaxNode* const root = create->tree().root();
   const SyntaxNode* const query = root != nullptr ? root->child(NodeKind::query) : nullptr;
   const auto would_change = [&](const SyntaxNode& node) {

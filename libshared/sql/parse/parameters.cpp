@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "sql/parse/edits.hpp"
+
 namespace ddb::sql {
 
 namespace {
@@ -61,10 +63,6 @@ std::vector<ParameterUse> parameter_uses(const ParsedStatement& s) {
     uses.push_back({token.offset, text, number});
   }
   return uses;
-}
-
-void number_parameters(const ParsedStatement& s, Edits& edits) {
-  for (const ParameterUse& use : parameter_uses(s)) edits.replace(use.offset, use.end(), "?" + std::to_string(use.number));
 }
 
 std::string with_parameters(std::string_view sql, const std::function<std::string(size_t)>& text_of) {

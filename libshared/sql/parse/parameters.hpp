@@ -7,7 +7,6 @@
 #include <string_view>
 #include <vector>
 
-#include "sql/parse/edits.hpp"
 #include "sql/parse/head.hpp"
 
 namespace ddb::sql {
@@ -29,8 +28,5 @@ struct ParameterUse {
 std::vector<ParameterUse> parameter_uses(const ParsedStatement& s);
 /// Replaces each parameter by the text for its number. Where that is empty, the parameter stays as ?N.
 std::string with_parameters(std::string_view sql, const std::function<std::string(size_t number)>& text_of);
-
-/// Gives every parameter its number, so that all texts made from the statement share them.
-void number_parameters(const ParsedStatement& s, Edits& edits);
 
 }  // namespace ddb::sql

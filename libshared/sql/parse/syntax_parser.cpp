@@ -40,11 +40,9 @@ class SyntaxParser : TokenCursor {
     SyntaxNode& node =
         nodes_.emplace_back(SyntaxNode{.kind = kind, .loosest = level, .span = {start.token, at_}, .token = token});
     node.children.assign(stack_.begin() + static_cast<ptrdiff_t>(start.nodes), stack_.end());
-    for (; stack_.size() > start.nodes; stack_.pop_back()) {
-      stack_.back()->parent = &node;
-      if (level != Precedence::atom) node.loosest = std::min(node.loosest, stack_.back()->loosest);
-    }
+    for (; stack_.size() > start.nodes; stack_.pop_back()) node.adopt(*stack_.back());
     stack_.push_back(&node);
+    if (node.height > tree_height_max) give_up();
   }
 
   void give_up() { has_failed_ = true, at_ = last_; }

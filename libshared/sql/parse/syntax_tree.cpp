@@ -23,6 +23,12 @@ const SyntaxNode* bind_common_table(const ParsedStatement& s, const SyntaxNode& 
 
 }  // namespace
 
+void SyntaxNode::adopt(SyntaxNode& child) {
+  child.parent = this;
+  height = std::max<uint16_t>(height, std::min(child.height, tree_height_max) + 1);
+  if (kind >= NodeKind::unary) loosest = std::min(loosest, child.loosest);
+}
+
 const SyntaxNode* SyntaxNode::child(NodeKind wanted) const {
   const auto found = std::ranges::find(children, wanted, &SyntaxNode::kind);
   return found == children.end() ? nullptr : *found;

@@ -85,6 +85,9 @@ enum class Precedence : uint8_t {
   atom
 };
 
+/// Passes recurse over trees. SQLite refuses an expression of half this height.
+constexpr uint16_t tree_height_max = 2100;
+
 struct SyntaxNode {
   static constexpr size_t no_token = SIZE_MAX;
 
@@ -94,11 +97,17 @@ struct SyntaxNode {
   bool keeps_right = false;               // of a join: RIGHT or FULL
   bool is_natural = false;                // of a join
   bool is_cross = false;                  // of a join: it says CROSS
+  uint16_t height = 1;                    // up to one more than tree_height_max
   TokenSpan span = {};
   size_t token = no_token;
   const SyntaxNode* parent = nullptr;
   std::vector<const SyntaxNode*> children = {};
   const SyntaxNode* common_table = nullptr;  // of a table: the part of a WITH that its name means
+
+  /// The node without its place in a statement.
+  SyntaxNode shape() const { return {kind, loosest, keeps_left, keeps_right, is_natural, is_cross}; }
+  /// Becomes the parent of one of its children.
+  void adopt(SyntaxNode& child);
 
   bool is(NodeKind wanted) const { return kind == wanted; }
   bool is_expression() const { return kind >= NodeKind::literal; }
@@ -121,7 +130,8 @@ struct SyntaxNode {
   std::vector<const SyntaxNode*> operands(NodeKind connective) const;
 };
 
-/// Get it from ParsedStatement::tree(). Parsing takes linear time, and gives up beyond 1000 levels of nesting, or as many operators in a row other than AND and OR.
+/// Get it from ParsedStatement::tree(). Parsing takes linear time, and gives up beyond 1000 levels of nesting, as many operators in a row other than AND and OR,
+/// or tree_height_max.
 class SyntaxTree {
  public:
   explicit SyntaxTree(const ParsedStatement& s);

@@ -47,17 +47,19 @@ Result<void> forget_view_columns(sqlite3* db, const std::string& database) {
 }  // namespace
 
 DeclaredRelations::DeclaredRelations(ReadContext& context)
-    : context_{context}, hook_{context.db, [this](std::string_view sql) { return before_prepare(sql); }} {}
+    : context_{context},
+      hook_{context.db, [this](std::string_view sql, const ParsedStatement* parsed) { return before_prepare(sql, parsed); }} {}
 
-Result<void> DeclaredRelations::before_prepare(std::string_view sql) {
+Result<void> DeclaredRelations::before_prepare(std::string_view sql, const ParsedStatement* parsed) {
   if (!has_schema_) return {};
-  declare_named(sql);
+  declare_named(sql, parsed);
   return sqlite3_get_autocommit(context_.db) != 0 ? create_missing() : Result<void>{};
 }
 
-void DeclaredRelations::declare_named(std::string_view sql) {
-  if (views_.size() < context_.schema->objects().size() || tables_.size() < context_.schema->tables.size())
-    for_each_name(sql, [this](std::string_view name) { is_routine_call(name) ? want_all_views() : declare(name); });
+void DeclaredRelations::declare_named(std::string_view sql, const ParsedStatement* parsed) {
+  if (views_.size() >= context_.schema->objects().size() && tables_.size() >= context_.schema->tables.size()) return;
+  const auto visit = [this](std::string_view name) { is_routine_call(name) ? want_all_views() : declare(name); };
+  parsed != nullptr ? for_each_name(*parsed, visit) : for_each_name(sql, visit);
 }
 
 void DeclaredRelations::declare(std::string_view name) {
@@ -199,6 +201,8 @@ void DeclaredRelations::forget_tables() {
   remove_tables(Schema{});
 }
 
-std::string DeclaredRelations::text_of(const View& view) const { return view_definition(view, *context_.schema, context_.db); }
+std::string DeclaredRelations::text_of(const View& view) const {
+  return std::string{view_definition(view, *context_.schema, context_.db)->text};
+}
 
 }  // namespace ddb::sql

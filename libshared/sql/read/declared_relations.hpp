@@ -33,8 +33,8 @@ class DeclaredRelations {
   size_t views() const { return views_.size(); }
 
  private:
-  Result<void> before_prepare(std::string_view sql);
-  void declare_named(std::string_view sql);
+  Result<void> before_prepare(std::string_view sql, const ParsedStatement* parsed);
+  void declare_named(std::string_view sql, const ParsedStatement* parsed = nullptr);
   void declare(std::string_view name);
   Result<void> declare_for_temporary();
   void add_beyond();

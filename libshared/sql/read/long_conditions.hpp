@@ -2,12 +2,11 @@
 // expressions is limited, for the sake of stacks. Parentheses make it a tree of the same meaning that is as wide as it is deep.
 #pragma once
 
-#include "sql/parse/head.hpp"
-#include "sql/rewrite/rewriter.hpp"
+#include "sql/tree/replacements.hpp"
 
 namespace ddb::sql {
 
-/// Of long lists of AND and OR behind WHERE, ON, HAVING and WHEN, and in parentheses. Before edits that add to their terms.
-void balance_conditions(const ParsedStatement& s, Edits& edits);
+/// Of long lists of AND and OR behind WHERE, ON, HAVING and WHEN, and in parentheses. It must be the first to wrap them.
+void balance_conditions(const ParsedStatement& s, Replacements& changes);
 
 }  // namespace ddb::sql

@@ -306,7 +306,7 @@ class Taker final : SplitPart {
     const Subtree table = build::table(totals_.table->name + std::string{by_rows ? internal::unindexed_suffix : ""});
     build::Select probe{.results = {build::integer(1)}, .from = build::from(table, query_.label)};
     if (has(NodeKind::where)) probe.where = merge_.of((*query_.clause(NodeKind::where))[0]);
-    totals_.probe = print(build::query(std::move(probe)));
+    totals_.probe = lay_out(build::query(std::move(probe)));
     if (!constants.empty()) totals_.constants = print(build::query({.results = terms_of(constants)}));
     for (const uint32_t id : totals_.group_by) {
       const Column& column = *totals_.table->column(id);

@@ -23,6 +23,7 @@
 #include "sql/parse/schema.hpp"
 #include "sql/read/row_selection.hpp"
 #include "sql/row/query.hpp"
+#include "sql/tree/statement_writer.hpp"
 
 namespace ddb::sql {
 
@@ -59,7 +60,7 @@ struct Totals {
   std::vector<uint64_t> magnitudes_max;  // of each total, if it is a sum: what may be added up in any order
   Condition condition;
   std::string declaration;  // of the module's columns: those of group_by, then "$0", "$1"... in order of the answers' cells
-  std::string probe;
+  StatementPtr probe;
   std::string constants;  // SELECT of all constants of the condition; empty: there are none
   std::string merge;
 

@@ -38,7 +38,7 @@ std::unique_ptr<TotalsQuery> TotalsQuery::prepare(sqlite3* db, Totals totals, in
   const Totals& parts = query->totals_;
   const auto answers = [from = query.get()]() -> Result<std::shared_ptr<const ListRows>> { return from->rows_; };
   if (register_list_table(db, parts.name, parts.declaration, answers) != SQLITE_OK) return nullptr;
-  auto probe = Query::prepare(db, parts.probe, true);
+  auto probe = Query::prepare(db, std::move(query->totals_.probe));
   auto merge = Query::prepare(db, parts.merge, true);
   if (!probe || !merge || merge->columns() != columns) return nullptr;
   query->probe_ = *std::move(probe);

@@ -2,6 +2,7 @@
 
 #include "sql/condition/volatile_calls.hpp"
 #include "sql/rewrite/explicit_collations.hpp"
+#include "sql/rewrite/read_names.hpp"
 #include "sql/rewrite/row_lists.hpp"
 #include "sql/rewrite/sqlite_bugs.hpp"
 #include "sql/row/sqlite_versions.hpp"
@@ -9,17 +10,17 @@
 
 namespace ddb::sql {
 
-std::string view_definition(const View& view, const Schema& schema, sqlite3* db) {
+StatementPtr view_definition(const View& view, const Schema& schema, sqlite3* db) {
   const std::string sql = runnable_sql(view);
   const ParsedStatement s = parse_statement(sql);
-  Edits edits{sql};
-  replace_names(s, schema, edits);
-  replace_not_indexed(s, schema, edits);
-  keep_row_lists_whole(s, schema, edits);
-  keep_explicit_collations(s, edits);
-  avoid_sqlite_bugs(s, schema, edits, {is_translated(sql)});
-  VolatileCalls{db, schema, s}.mark_comparisons(edits);
-  return edits.apply();
+  Replacements changes{s};
+  VolatileCalls{db, schema, s}.mark_comparisons(changes);
+  replace_names(s, schema, changes);
+  replace_not_indexed(s, schema, changes);
+  keep_row_lists_whole(s, schema, changes);
+  keep_explicit_collations(s, changes);
+  avoid_sqlite_bugs(s, schema, changes, {is_translated(sql)});
+  return changes.statement();
 }
 
 }  // namespace ddb::sql

@@ -1,9 +1,8 @@
 // The CREATE VIEW that a session gives to SQLite for a stored view.
 #pragma once
 
-#include <string>
-
 #include "sql/parse/schema.hpp"
+#include "sql/tree/statement_writer.hpp"
 
 struct sqlite3;
 
@@ -11,6 +10,6 @@ namespace ddb::sql {
 
 /// It has what read tables need in any statement, and the remedies for SQLite's bugs. What a view reads without indexes depends on
 /// whether there are any, so the text holds for this schema alone.
-std::string view_definition(const View& view, const Schema& schema, sqlite3* db);
+StatementPtr view_definition(const View& view, const Schema& schema, sqlite3* db);
 
 }  // namespace ddb::sql

@@ -24,7 +24,7 @@ bool ignores_duplicates(const AggregateCall& call) {
          call.function == AggregateFunction::first;
 }
 
-/// Edits an aggregate, or a join that only tests for a match. After a failure the tree is of no use.
+/// Changes an aggregate, or a join that only tests for a match. After a failure the tree is of no use.
 class EarlyAggregation {
  public:
   EarlyAggregation(Operator& top, Cardinality& cardinality) : top_{top}, cardinality_{cardinality} {}

@@ -9,6 +9,7 @@
 #include "sql/bind/resolver.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/rewrite/sqlite_bugs.hpp"
+#include "sql/tree/pattern.hpp"
 
 namespace ddb::sql::bugs {
 
@@ -88,26 +89,30 @@ struct BugSite {
     while (at->is(NodeKind::parentheses)) at = at->parent;
     return *at;
   }
-  void wrap(const SyntaxNode& one, std::string before, std::string behind, Edits& edits) const {
-    edits.insert(s.tokens[one.span.first].offset, std::move(before));
-    edits.insert(s.tokens[one.span.last - 1].end(), std::move(behind));
-  }
 };
 
+/// Puts the node into the first hole of the pattern, and the others into the next ones.
+template <build::Example example>
+void wrap_in(const SyntaxNode& node, Replacements& changes, const auto&... others) {
+  changes.wrap(node, [=](const Subtree& own) { return build::fill<example>(own, others...); });
+}
+
 /// Empty for BINARY, and for a column that is not known.
-std::string declared_collation(const std::optional<ComparisonTraits>& column);
+std::string_view declared_collation(const std::optional<ComparisonTraits>& column);
 bool compare_alike(const ComparisonTraits& one, const ComparisonTraits& other);
 bool collate_alike(const ComparisonTraits& one, const ComparisonTraits& other);
-std::string null_with(Affinity affinity);
+Subtree null_with(Affinity affinity);
 /// A subquery has the value of its first row and the affinity of its last arm. A CAST of the value itself would convert it.
-void compare_as(const BugSite& at, const ComparisonTraits& column, Edits& edits);
-/// Makes a subquery of the node, a table, function or subquery in FROM.
-void nest_source(const BugSite& at, const std::string& clauses, Edits& edits);
+void compare_as(const BugSite& at, const ComparisonTraits& column, Replacements& changes);
+/// Makes a subquery of the node, a table, function or subquery in FROM. `clauses`: those of the new query, but for its results and FROM.
+void nest_source(const BugSite& at, const build::Select& clauses, Replacements& changes);
+/// Adds LIMIT -1 to a query or change that has no LIMIT.
+void add_endless_limit(const SyntaxNode& statement, Replacements& changes);
 std::string wrong_answer_to(const std::string& form);
 /// An expression that fails, for a form without a remedy.
-std::string refusal_of_form(const std::string& form);
+Subtree refusal_of_form(const std::string& form);
 /// Keeps the planner from looking into the node, a condition.
-void hide_condition(const BugSite& at, Edits& edits);
+void hide_condition(const BugSite& at, Replacements& changes);
 
 constexpr int any_minor = 1000;
 
@@ -117,7 +122,7 @@ struct SqliteBug {
   Optimizations optimizations = 0;
   NodeKind kind = NodeKind::definition;
   bool (*has_form)(const BugSite&) = nullptr;  // is asked of each node of that kind; nullptr: any statement may meet the bug
-  void (*rewrite)(const BugSite&, Edits&) = nullptr;
+  void (*rewrite)(const BugSite&, Replacements&) = nullptr;
 };
 
 extern const std::span<const SqliteBug> of_changes, of_collations, of_compounds, of_effects, of_joins, of_positions,

@@ -14,7 +14,9 @@ bool is_tested_for_null(const BugSite& at) {
 }
 
 /// A call has no affinity, collation or NOT NULL.
-void hide_declaration(const BugSite& at, Edits& edits) { at.wrap(at.node, " ifnull(", ", NULL)", edits); }
+Subtree without_declaration(const Subtree& column) { return build::fill<"ifnull(_1, NULL)">(column); }
+
+void hide_declaration(const BugSite& at, Replacements& changes) { changes.wrap(at.node, without_declaration); }
 
 /// SQLite relies on NOT NULL, although an aggregate of no rows has NULL there.
 bool is_null_test_beside_aggregate(const BugSite& at) {
@@ -86,9 +88,9 @@ bool is_returned_as_first_column(const BugSite& at) {
   return only_collation_counts(at) && !collate_alike(*own, first) && !is_real(*own);
 }
 
-void restate_declaration(const BugSite& at, Edits& edits) {
-  if (is_whole_result(at)) return hide_declaration(at, edits);
-  compare_as(at, *returned_column(at), edits);
+void restate_declaration(const BugSite& at, Replacements& changes) {
+  if (is_whole_result(at)) return hide_declaration(at, changes);
+  compare_as(at, *returned_column(at), changes);
 }
 
 /// A REAL that is whole is stored as an integer, and would be returned so.
@@ -99,12 +101,10 @@ bool is_returned_real(const BugSite& at) {
 
 bool is_real_in_returned_expression(const BugSite& at) { return is_returned_real(at) && !at.user().is(NodeKind::result); }
 
-/// With the column and a parenthesis behind it, this is its value as a REAL. Texts and blobs sort behind all numbers.
-std::string before_real(const std::string& column) { return " iif(+" + column + " < '', " + column + " * 1.0, "; }
+/// Texts and blobs sort behind all numbers.
+Subtree as_real(const Subtree& column) { return build::fill<"iif(+_1 < '', _1 * 1.0, _1)">(column); }
 
-void return_as_real(const BugSite& at, Edits& edits) {
-  at.wrap(at.node, before_real(quote_name(at.s.name(at.node.token))), ")", edits);
-}
+void make_real(const BugSite& at, Replacements& changes) { changes.wrap(at.node, as_real); }
 
 bool returns_all_with_real(const BugSite& at) {
   const SyntaxNode& change = *at.node.parent->parent;
@@ -112,17 +112,15 @@ bool returns_all_with_real(const BugSite& at) {
          std::ranges::any_of(at.columns_of(*change.child(NodeKind::target)), is_real, &SourceColumn::traits);
 }
 
-void list_columns(const BugSite& at, Edits& edits) {
+void list_columns(const BugSite& at, Replacements& changes) {
   const std::span<const SourceColumn> all = at.columns_of(*at.node.parent->parent->child(NodeKind::target));
-  std::string list;
+  build::Subtrees list;
   for (const SourceColumn& column : all) {
-    const std::string name = quote_name(column.heading);
-    list += list.empty() ? " " : ", ";
-    if (is_real(all.front().traits) && !is_real(column.traits)) list.append("ifnull(").append(name).append(", NULL) AS ");
-    if (!is_real(all.front().traits) && is_real(column.traits)) list.append(before_real(name)).append(name).append(") AS ");
-    list += name;
+    const Subtree value = build::column({}, column.heading);
+    if (is_real(all.front().traits) == is_real(column.traits)) list.push_back(build::result(value));
+    else list.push_back(build::result(is_real(column.traits) ? as_real(value) : without_declaration(value), column.heading));
   }
-  edits.replace(at.s.tokens[at.node.span.last - 1].offset, at.s.tokens[at.node.span.last - 1].end(), list);
+  if (at.node.span.last == at.node.span.first + 1) changes.replace_by_list(at.node, std::move(list));  // SQLite refuses t.* here
 }
 
 /// SQLite changes each row as it finds it, so a subquery that runs late sees that. With a LIMIT it finds all rows first.
@@ -134,7 +132,7 @@ bool changes_temporary_that_it_reads(const BugSite& at) {
          at.names_temporary(*at.node.child(NodeKind::target));
 }
 
-void find_rows_first(const BugSite& at, Edits& edits) { at.wrap(*at.node.children.back(), "", " LIMIT -1", edits); }
+void find_rows_first(const BugSite& at, Replacements& changes) { add_endless_limit(at.node, changes); }
 
 /// SQLite does not copy the value, and frees a long one before a trigger has read it.
 bool assigns_selected_value(const BugSite& at) {
@@ -145,7 +143,7 @@ bool assigns_selected_value(const BugSite& at) {
          !at.schema.triggers_of(at.s.name(change.child(NodeKind::target)->token)).empty();
 }
 
-void copy_value(const BugSite& at, Edits& edits) { at.wrap(*at.node.children.back(), "(SELECT ", ")", edits); }
+void copy_value(const BugSite& at, Replacements& changes) { wrap_in<"(SELECT _1)">(*at.node.children.back(), changes); }
 
 /// A whole one would be copied as an integer.
 bool is_excluded_real(const BugSite& at) {
@@ -154,10 +152,6 @@ bool is_excluded_real(const BugSite& at) {
   if (change == nullptr || !at.names_temporary(*change->child(NodeKind::target))) return false;
   const auto column = at.column_of(*change->child(NodeKind::target), at.s.name(at.node.token));
   return column && is_real(*column) && (!at.user().is_expression() || !at.is_compared());
-}
-
-void copy_as_real(const BugSite& at, Edits& edits) {
-  at.wrap(at.node, before_real(std::string{at.s.cut(at.node.span)}), ")", edits);
 }
 
 /// Each ON CONFLICT with the key of an earlier one. It never applies, but makes REPLACE damage the key's index.
@@ -179,9 +173,8 @@ std::vector<TokenSpan> repeated_conflict_clauses(const BugSite& at) {
 
 bool repeats_conflict_clause(const BugSite& at) { return !repeated_conflict_clauses(at).empty(); }
 
-void drop_repeated_clauses(const BugSite& at, Edits& edits) {
-  for (const TokenSpan clause : repeated_conflict_clauses(at))
-    edits.overwrite(at.s.tokens[clause.first].offset, at.s.tokens[clause.last - 1].end(), " ");
+void drop_repeated_clauses(const BugSite& at, Replacements& changes) {
+  for (const TokenSpan clause : repeated_conflict_clauses(at)) changes.splice(at.node, clause);
 }
 
 /// With a LIMIT, SQLite would look for the rows in that part of WITH.
@@ -192,27 +185,27 @@ bool is_target_hidden_by_with(const BugSite& at) {
          at.names_temporary(at.node);
 }
 
-void qualify_target(const BugSite& at, Edits& edits) { at.wrap(at.node, " temp.", "", edits); }
+void qualify_target(const BugSite& at, Replacements& changes) { changes.qualify(at.node, "temp"); }
 
-/// RETURNING has NULL in each unchanged column of a view that no trigger reads from NEW. Returns a statement that reads them all;
+/// RETURNING has NULL in each unchanged column of a view that no trigger reads from NEW. Returns them all;
 /// empty: the node is no INSTEAD OF UPDATE trigger.
-std::string reading_of_new_row(const BugSite& at) {
+build::Subtrees new_row_of_view(const BugSite& at) {
   if (at.is_translated || at.s.head.tag != "CREATE TRIGGER") return {};
   const TriggerHead trigger = parse_trigger(at.s);
   if (trigger.instead_of.empty() || trigger.event != StatementKind::update || trigger.body.empty()) return {};
-  std::string list;
+  build::Subtrees list;
   const std::string view = at.s.name(trigger.table.last - 1);
   for (const SourceColumn& column : at.names.columns().of_name(view, at.is_temporary && at.is_temporary(view)).columns) {
     static constexpr std::string_view renamed[]{"rowid", "_rowid_", "oid", "true", "false"};  // SQLite may call these otherwise
     if (column.heading.contains('(') || std::ranges::count(renamed, std::string_view{to_lower(column.heading)}) > 0) continue;
-    list.append(list.empty() ? " SELECT new." : ", new.").append(quote_name(column.heading));
+    list.push_back(build::column("new", column.heading));
   }
-  return list.empty() ? list : list + " WHERE 0; ";
+  return list;
 }
 
-bool updates_view(const BugSite& at) { return !reading_of_new_row(at).empty(); }
-void read_new_row(const BugSite& at, Edits& edits) {
-  edits.insert(at.s.tokens[parse_trigger(at.s).begin].end(), reading_of_new_row(at));
+bool updates_view(const BugSite& at) { return !new_row_of_view(at).empty(); }
+void read_new_row(const BugSite& at, Replacements& changes) {
+  changes.add_before(at.node[at.node[0].is_expression() ? 1 : 0], build::fill<"SELECT _1 WHERE 0">(new_row_of_view(at)));
 }
 
 constexpr SqliteBug table_of_changes[] = {
@@ -221,12 +214,11 @@ constexpr SqliteBug table_of_changes[] = {
     {"RETURNING borrows a type", 40, 45, 0, NodeKind::column, is_returned_as_first_column, restate_declaration},
     {"RETURNING borrows a type", 45, 54, 0, NodeKind::column, is_returned_subject, restate_declaration},
     {"RETURNING * borrows REAL", 40, 45, 0, NodeKind::star, returns_all_with_real, list_columns},
-    {"RETURNING shows a whole REAL as an integer", 40, 45, 0, NodeKind::column, is_returned_real, return_as_real},
-    {"RETURNING shows a whole REAL as an integer", 45, any_minor, 0, NodeKind::column, is_real_in_returned_expression,
-     return_as_real},
+    {"RETURNING shows a whole REAL as an integer", 40, 45, 0, NodeKind::column, is_returned_real, make_real},
+    {"RETURNING shows a whole REAL as an integer", 45, any_minor, 0, NodeKind::column, is_real_in_returned_expression, make_real},
     {"WHERE sees its own change", 40, 54, 0, NodeKind::change, changes_temporary_that_it_reads, find_rows_first},
     {"a trigger of an upsert reads a freed value", 40, 46, 0, NodeKind::assignment, assigns_selected_value, copy_value},
-    {"excluded has a whole REAL as an integer", 40, 54, 0, NodeKind::column, is_excluded_real, copy_as_real},
+    {"excluded has a whole REAL as an integer", 40, 54, 0, NodeKind::column, is_excluded_real, make_real},
     {"a repeated ON CONFLICT damages an index", 40, 46, 0, NodeKind::change, repeats_conflict_clause, drop_repeated_clauses},
     {"WITH hides the target of a limited change", 40, any_minor, 0, NodeKind::target, is_target_hidden_by_with, qualify_target},
     {"RETURNING lacks the unchanged columns of a view", 40, 45, 0, NodeKind::definition, updates_view, read_new_row},

@@ -5,6 +5,10 @@ namespace ddb::sql::bugs {
 
 namespace {
 
+void add_collation(const SyntaxNode& value, std::string_view collation, Replacements& changes) {
+  changes.wrap(value, [collation](const Subtree& own) { return build::collate(own, collation); });
+}
+
 /// In (SELECT a, b) < (c, d) those of c and d are ignored.
 bool is_collated_beside_row_subquery(const BugSite& at) {
   const SyntaxNode& row = *at.node.parent;
@@ -12,10 +16,12 @@ bool is_collated_beside_row_subquery(const BugSite& at) {
          !declared_collation(at.column()).empty();
 }
 
-void state_collation(const BugSite& at, Edits& edits) { at.wrap(at.node, "", declared_collation(at.column()) + " ", edits); }
+void state_collation(const BugSite& at, Replacements& changes) {
+  add_collation(at.node, declared_collation(at.column()), changes);
+}
 
 /// That of b, for the 'x' of (NULL, 'x') IN (SELECT a, b ...), which ignores it when it chooses between false and NULL.
-std::string collation_in_list(const BugSite& at) {
+std::string_view collation_in_list(const BugSite& at) {
   const SyntaxNode& row = *at.node.parent;
   if (!row.is(NodeKind::row) || !row.parent->is(NodeKind::in) || !(*row.parent)[1].is(NodeKind::subquery)) return {};
   const SyntaxNode& query = (*row.parent)[1][0];
@@ -25,7 +31,7 @@ std::string collation_in_list(const BugSite& at) {
 }
 
 bool is_in_collated_list(const BugSite& at) { return !collation_in_list(at).empty(); }
-void state_collation_of_list(const BugSite& at, Edits& edits) { at.wrap(at.node, "", collation_in_list(at) + " ", edits); }
+void state_collation_of_list(const BugSite& at, Replacements& changes) { add_collation(at.node, collation_in_list(at), changes); }
 
 /// SQLite makes one comparison of a > b OR b = a, although each has the collation of its left side.
 bool compares_both_ways(const BugSite& at) {
@@ -55,7 +61,7 @@ bool is_compared_likelihood(const BugSite& at) {
          at.node[0].loosest >= Precedence::collation && at.is_compared();
 }
 
-void hide_first_argument(const BugSite& at, Edits& edits) { at.wrap(at.node[0], "+", "", edits); }
+void hide_first_argument(const BugSite& at, Replacements& changes) { changes.wrap(at.node[0], build::opaque); }
 
 constexpr SqliteBug table_of_collations[] = {
     {"a row loses its collations", 40, 54, 0, NodeKind::column, is_collated_beside_row_subquery, state_collation},

@@ -61,12 +61,12 @@ bool is_derived_table(const SyntaxNode& query) {
 }
 
 /// SQLite applies the affinity of the first arm to the values of all, so that '02' becomes 2, and 5.0 becomes 5. The remedy is an arm without rows before
-/// them, which has none in such columns. Empty: the node needs none.
-std::string untyped_first_arm(const BugSite& at) {
+/// them, which has none in such columns. Returns its results; empty: the node needs none.
+build::Subtrees untyped_first_arm(const BugSite& at) {
   const std::span arms = std::span{at.node.children}.subspan(at.node.child(NodeKind::with) != nullptr ? 1 : 0);
   const bool is_compound = arms.size() > 1 && (arms[1]->is(NodeKind::select) || arms[1]->is(NodeKind::values));
   if (at.is_translated || (!is_compound && !arms.front()->is(NodeKind::values)) || !is_derived_table(at.node)) return {};
-  std::string results;
+  build::Subtrees results;
   bool converts = false;
   for (size_t place = 0; const SourceColumn& result : at.columns_of(at.node)) {
     const ComparisonTraits& column = result.traits;
@@ -75,22 +75,23 @@ std::string untyped_first_arm(const BugSite& at) {
     const bool has_none = column.affinity == Affinity::blob;
     const bool loses = column.mixes_numbers || (!has_none && std::ranges::any_of(arms.subspan(1), differs));
     converts |= loses;
-    results += place++ == 0 ? " SELECT " : ", ";
-    results += has_none ? "NULL" : null_with(loses ? Affinity::blob : column.affinity);
-    results += declared_collation(column) + " AS " + quote_name(result.heading);
+    const Subtree null = has_none ? build::null() : null_with(loses ? Affinity::blob : column.affinity);
+    results.push_back(build::result(build::collate(null, declared_collation(column)), result.heading));
+    ++place;
   }
-  return converts ? results + " WHERE 0 UNION ALL " : "";
+  return converts ? results : build::Subtrees{};
 }
 
 bool mixes_types(const BugSite& at) { return !untyped_first_arm(at).empty(); }
 
 /// As a later arm, VALUES is a subquery with the affinities of its first row.
-void add_untyped_arm(const BugSite& at, Edits& edits) {
-  edits.insert(at.s.tokens[at.node.token].offset, untyped_first_arm(at));
+void add_untyped_arm(const BugSite& at, Replacements& changes) {
+  changes.add_before(at.node[at.node[0].is(NodeKind::with) ? 1 : 0],
+                     build::fill<"SELECT _1 WHERE 0">(untyped_first_arm(at)).children().front());
   for (const SyntaxNode* const arm : at.node.children) {
     if (!arm->is(NodeKind::values) || arm->children.size() == 1) continue;
     for (const SyntaxNode* const value : (*arm)[0].children)
-      if (value->unwrapped().is(NodeKind::cast)) at.wrap(*value, "+", "", edits);
+      if (value->unwrapped().is(NodeKind::cast)) changes.wrap(*value, build::opaque);
   }
 }
 
@@ -100,7 +101,7 @@ bool is_derived_numeric_cast(const BugSite& at) {
          at.user().parent->parent->parent->child(NodeKind::order_by) == nullptr;  // which may name it by its words
 }
 
-void drop_affinity(const BugSite& at, Edits& edits) { at.wrap(at.node, "+", "", edits); }
+void drop_affinity(const BugSite& at, Replacements& changes) { changes.wrap(at.node, build::opaque); }
 
 /// Such a column has lost its affinity to these remedies, but 5 must still equal '5'.
 bool compares_mixed_numbers_with_text(const BugSite& at) {
@@ -115,7 +116,7 @@ bool compares_mixed_numbers_with_text(const BugSite& at) {
   return column && column->mixes_numbers && std::ranges::any_of(at.user().children, has_text);
 }
 
-void compare_as_number(const BugSite& at, Edits& edits) { compare_as(at, *at.column(), edits); }
+void compare_as_number(const BugSite& at, Replacements& changes) { compare_as(at, *at.column(), changes); }
 
 constexpr SqliteBug table_of_compounds[] = {
     {"a compound converts to its first type", 40, 41, 0, NodeKind::query, mixes_types, add_untyped_arm},

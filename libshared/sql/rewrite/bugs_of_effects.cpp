@@ -65,13 +65,8 @@ bool depends_on_order(const BugSite& at) {
          (std::ranges::any_of(operands, may_fail) || effects_of(at.s, at.node.span).volatility == Volatility::effects);
 }
 
-void keep_operands_in_turn(const BugSite& at, Edits& edits) {
-  for (const SyntaxNode* const operand : overtaking_operands(at)) {
-    // With the connective, the parenthesis comes before all that other remedies have put around parts of the operand.
-    const Token& connective = at.s.tokens[operand->span.first - 1];
-    edits.replace(connective.offset, connective.end(), at.node.is(NodeKind::conjunction) ? " AND (" : " OR (");
-    edits.insert(at.s.tokens[operand->span.last - 1].end(), " AND (SELECT 1))");
-  }
+void keep_operands_in_turn(const BugSite& at, Replacements& changes) {
+  for (const SyntaxNode* const operand : overtaking_operands(at)) wrap_in<"(_1 AND (SELECT 1))">(*operand, changes);
 }
 
 constexpr SqliteBug table_of_effects[] = {

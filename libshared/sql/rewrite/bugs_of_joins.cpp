@@ -24,12 +24,15 @@ bool is_later_arm_with_right_join(const BugSite& at) {
 }
 
 /// An ORDER BY may name the arm's expressions. It keeps the compound whole if a LIMIT follows.
-void nest_arm(const BugSite& at, Edits& edits) {
+void nest_arm(const BugSite& at, Replacements& changes) {
   const SyntaxNode& query = *at.node.parent;
-  if (query.child(NodeKind::order_by) == nullptr) return at.wrap(at.node, "SELECT * FROM (", ")", edits);
+  if (query.child(NodeKind::order_by) == nullptr)
+    return changes.wrap(at.node, [](const Subtree& arm) {
+      return build::fill<"SELECT * FROM _1">(build::subquery(build::query_of_arm(arm))).children().front();
+    });
   const auto is_such = [&](const SyntaxNode* arm) { return is_later_arm_with_right_join(at.beside(*arm)); };
   if (query.child(NodeKind::limit) == nullptr && *std::ranges::find_if(query.children, is_such) == &at.node)
-    at.wrap(query, "", " LIMIT -1", edits);
+    add_endless_limit(query, changes);
 }
 
 bool precedes_right_join(const SyntaxNode& source) {
@@ -45,7 +48,7 @@ bool is_on_before_right_join(const BugSite& at) {
   return own != nullptr && !own->keeps_left && !own->keeps_right && precedes_right_join(*at.node.parent);
 }
 
-void test_for_each_row(const BugSite& at, Edits& edits) {
+void test_for_each_row(const BugSite& at, Replacements& changes) {
   const SyntaxNode& from = *at.node.parent->parent;
   const auto is_joined = [&](const SyntaxNode& one) {
     if (!one.is(NodeKind::column) || &one.clause() != &at.node) return false;
@@ -55,7 +58,7 @@ void test_for_each_row(const BugSite& at, Edits& edits) {
   };
   for (const SyntaxNode* const term : at.node[0].operands(NodeKind::conjunction)) {
     const bool is_empty_list = term->is(NodeKind::in) && (*term)[1].is(NodeKind::row) && (*term)[1].children.empty();
-    if (is_empty_list || !at.has(*term, is_joined)) at.wrap(*term, " iif(random() IS NULL, NULL, ", ")", edits);
+    if (is_empty_list || !at.has(*term, is_joined)) wrap_in<"iif(random() IS NULL, NULL, _1)">(*term, changes);
   }
 }
 
@@ -68,7 +71,7 @@ bool is_function_in_right_join(const BugSite& at) {
          (join->keeps_left && precedes_right_join(*at.node.parent) && !at.has(at.node, is_column));
 }
 
-void nest_function(const BugSite& at, Edits& edits) { nest_source(at, "", edits); }
+void nest_function(const BugSite& at, Replacements& changes) { nest_source(at, {}, changes); }
 
 bool is_natural(const BugSite& at, const SyntaxNode& source) {
   return join_of(source) != nullptr && at.s.contains(join_of(source)->span, "NATURAL");
@@ -84,7 +87,7 @@ bool is_compared_merged_column(const BugSite& at) {
          !compare_alike(*at.column(), {});
 }
 
-void compare_as_declared(const BugSite& at, Edits& edits) { compare_as(at, *at.column(), edits); }
+void compare_as_declared(const BugSite& at, Replacements& changes) { compare_as(at, *at.column(), changes); }
 
 /// Beside any RIGHT JOIN, so is the left side of a second USING.
 bool joins_unlike_merged_column(const BugSite& at) {
@@ -98,10 +101,10 @@ bool joins_unlike_merged_column(const BugSite& at) {
          });
 }
 
-void refuse_using(const BugSite& at, Edits& edits) {
+void refuse_using(const BugSite& at, Replacements& changes) {
   nest_source(
-      at, " WHERE " + refusal_of_form("a second USING of columns with different types or collations beside a RIGHT or FULL JOIN"),
-      edits);
+      at, {.where = refusal_of_form("a second USING of columns with different types or collations beside a RIGHT or FULL JOIN")},
+      changes);
 }
 
 /// A later USING relies on the NOT NULL of a real table, although an outer join may have found no row of it.
@@ -122,7 +125,9 @@ bool is_optional_temporary_before_using(const BugSite& at) {
          std::ranges::any_of(source.parent->children, may_use_it) && at.names_temporary(at.node);
 }
 
-void materialize_table(const BugSite& at, Edits& edits) { nest_source(at, " LIMIT -1 OFFSET 0", edits); }
+void materialize_table(const BugSite& at, Replacements& changes) {
+  nest_source(at, {.limit = build::integer(-1), .offset = build::integer(0)}, changes);
+}
 
 /// SQLite skips a term that is the condition of the table's partial index, also for its rows without a partner.
 bool is_on_behind_right_joined_temporary(const BugSite& at) {
@@ -132,11 +137,11 @@ bool is_on_behind_right_joined_temporary(const BugSite& at) {
   return false;
 }
 
-void hide_filters(const BugSite& at, Edits& edits) {
+void hide_filters(const BugSite& at, Replacements& changes) {
   for (const SyntaxNode* const term : at.node[0].operands(NodeKind::conjunction)) {
     size_t columns = 0;
     if (!at.has(*term, [&](const SyntaxNode& one) { return one.is(NodeKind::column) && ++columns > 1; }))
-      at.wrap(*term, "+(", ")", edits);
+      changes.wrap(*term, build::opaque);
   }
 }
 

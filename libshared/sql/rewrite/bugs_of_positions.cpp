@@ -86,16 +86,10 @@ bool may_take_huge_position(const BugSite& at) {
 
 bool may_round_to_huge_position(const BugSite& at) { return at.calls(at.node, {"round"}) && may_take_huge_position(at); }
 
-/// The call opens behind the token before the operand, and so before the operand's own rewrites.
-void bound_positions(const BugSite& at, Edits& edits) {
+void bound_positions(const BugSite& at, Replacements& changes) {
   for (size_t place = 1; place < at.node.children.size(); ++place) {
     const std::string_view function = bound_of_operand(at, place);
-    if (function.empty()) continue;
-    const TokenSpan operand = at.node[place].span;
-    const Token& before = at.s.tokens[operand.first - 1];
-    edits.replace(before.offset, before.end(),
-                  std::string{at.s.cut({operand.first - 1, operand.first})} + quote_name(function) + "(");
-    edits.insert(at.s.tokens[operand.last - 1].end(), ")");
+    if (!function.empty()) changes.wrap(at.node[place], [function](const Subtree& own) { return build::call(function, {own}); });
   }
 }
 

@@ -12,7 +12,7 @@ bool is_distinct_value_with_offset(const BugSite& at) {
          at.s.is(at.node[0].token + 1, "DISTINCT");
 }
 
-void nest_subquery(const BugSite& at, Edits& edits) { at.wrap(at.node, "(SELECT * FROM ", ")", edits); }
+void nest_subquery(const BugSite& at, Replacements& changes) { wrap_in<"(SELECT * FROM _1)">(at.node, changes); }
 
 /// x IN ((SELECT ...)) compares only the first row.
 bool is_list_of_one_subquery(const BugSite& at) {
@@ -20,11 +20,11 @@ bool is_list_of_one_subquery(const BugSite& at) {
   return list.is(NodeKind::row) && list.children.size() == 1 && list[0].unwrapped().is(NodeKind::subquery);
 }
 
-void unwrap_list(const BugSite& at, Edits& edits) {
-  const TokenSpan list = at.node[1].span;
-  for (size_t depth = 0; list.first + depth < at.node[1][0].unwrapped().span.first; ++depth)
-    for (const size_t token : {list.first + depth, list.last - 1 - depth})
-      edits.replace(at.s.tokens[token].offset, at.s.tokens[token].end(), " ");
+void unwrap_list(const BugSite& at, Replacements& changes) {
+  changes.wrap(at.node[1], [](Subtree list) {
+    while (list.is(NodeKind::row) || list.is(NodeKind::parentheses)) list = list.children().front();
+    return list;
+  });
 }
 
 bool is_filtered_moving_extreme(const BugSite& at) {
@@ -68,8 +68,8 @@ bool is_outer_aggregate_in_from(const BugSite& at) {
          at.has((*reader)[0], [](const SyntaxNode& one) { return one.is(NodeKind::subquery); });
 }
 
-void refuse_aggregate(const BugSite& at, Edits& edits) {
-  at.wrap(at.node, " ifnull(" + refusal_of_form("an aggregate of an outer query within FROM") + ", ", ")", edits);
+void refuse_aggregate(const BugSite& at, Replacements& changes) {
+  wrap_in<"ifnull(_2, _1)">(at.node, changes, refusal_of_form("an aggregate of an outer query within FROM"));
 }
 
 /// SQLite looks (a, b) up in an index on (b, a) without exchanging the values.
@@ -82,10 +82,10 @@ bool is_row_in_temporary(const BugSite& at) {
 }
 
 /// No index stands for a list with a LIMIT.
-void limit_list(const BugSite& at, Edits& edits) {
+void limit_list(const BugSite& at, Replacements& changes) {
   const SyntaxNode& list = at.node[1];
-  if (list.is(NodeKind::subquery)) at.wrap(list[0], "", " LIMIT -1", edits);
-  else at.wrap(list, "(SELECT * FROM ", " LIMIT -1)", edits);
+  if (list.is(NodeKind::subquery)) add_endless_limit(list[0], changes);
+  else wrap_in<"(SELECT * FROM _1 LIMIT -1)">(list, changes);
 }
 
 /// The parser drops the operand, and the query no longer aggregates.
@@ -94,11 +94,10 @@ bool is_aggregate_in_empty_list(const BugSite& at) {
          at.has(at.node[0], [&](const SyntaxNode& one) { return at.aggregates(one); });
 }
 
-void select_no_rows(const BugSite& at, Edits& edits) {
+void select_no_rows(const BugSite& at, Replacements& changes) {
   const SyntaxNode& value = at.node[0].unwrapped();
-  std::string query = "SELECT NULL";
-  for (size_t i = 1; value.is(NodeKind::row) && i < value.children.size(); ++i) query += ", NULL";
-  edits.insert(at.s.tokens[at.node[1].span.first].end(), query + " WHERE 0");
+  const build::Subtrees nulls(value.is(NodeKind::row) ? std::max<size_t>(value.children.size(), 1) : 1, build::null());
+  changes.replace(at.node[1], build::fill<"(SELECT _1 WHERE 0)">(nulls));
 }
 
 /// Pushed into a subquery, x IS ('a' NOTNULL) becomes x IS TRUE.

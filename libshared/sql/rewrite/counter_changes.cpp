@@ -1,8 +1,12 @@
 #include "sql/rewrite/counter_changes.hpp"
 
-#include <fmt/format.h>
+#include <algorithm>
 
 #include "sql/parse/assignments.hpp"
+#include "sql/parse/change_clauses.hpp"
+#include "sql/parse/internal_names.hpp"
+#include "sql/parse/schema.hpp"
+#include "sql/tree/build.hpp"
 
 namespace ddb::sql {
 
@@ -12,24 +16,24 @@ TokenSpan new_counter_value(const ParsedStatement& s, const DmlHead& update) {
   return is_alone && same_name(s.name(update.set.first), "seq") ? terms.front().value : TokenSpan{};
 }
 
-void rewrite_counter_change(const ParsedStatement& s, TokenSpan span, const Head& head, Edits& edits) {
-  const DmlHead& dml = head.dml;
-  if (!same_name(dml.table, "sqlite_sequence")) return;
-  const auto text = [&](TokenSpan part) { return edits.apply(s.tokens[part.first].offset, s.tokens[part.last - 1].end()); };
-  std::string number = "NULL", rows{internal::sequence_table};
+void rewrite_counter_change(const ParsedStatement& s, const Head& head, Replacements& changes) {
+  if (!same_name(head.dml.table, "sqlite_sequence")) return;
+  const ChangeClauses clauses{s, head.dml};
+  Subtree number = build::null(), rows = build::table(unquote(internal::sequence_table));
   if (head.kind == StatementKind::insert) {
-    const bool is_reversed = dml.has_columns && same_name(dml.column_names.front(), "seq");
-    number = "seq";
-    rows = fmt::format("(WITH counter({}) AS ({}) SELECT * FROM counter)", is_reversed ? "seq, name" : "name, seq",
-                       text(dml.source));
+    if (clauses.source == nullptr) return;
+    std::vector<std::string> columns{"name", "seq"};
+    if (head.dml.has_columns && same_name(head.dml.column_names.front(), "seq")) std::ranges::reverse(columns);
+    number = build::column({}, "seq");
+    rows = build::subquery(build::renamed_columns("counter", columns, changes.of(*clauses.source)));
   } else if (head.kind == StatementKind::update) {
-    const TokenSpan value = new_counter_value(s, dml);
-    if (value.empty() || !dml.from.empty()) return;
-    number = text(value);
+    if (new_counter_value(s, head.dml).empty() || clauses.from != nullptr) return;
+    number = changes.of(*clauses.assignments.front()->children.back());
   }
-  if (!dml.where.empty()) rows += " WHERE " + text(dml.where);
-  edits.overwrite(s.tokens[span.first].offset, s.tokens[span.last - 1].end(),
-                  fmt::format("SELECT {}(name, {}) FROM {}", set_counter_function, number, rows));
+  build::Select report{.results = {build::call(unquote(set_counter_function), {build::column({}, "name"), number})},
+                       .from = build::from(rows)};
+  if (clauses.where != nullptr) report.where = changes.of((*clauses.where)[0]);
+  changes.replace(clauses.change, build::query(std::move(report)));
 }
 
 }  // namespace ddb::sql

@@ -4,6 +4,7 @@
 #include <span>
 
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/tree/build.hpp"
 
 namespace ddb::sql {
 
@@ -45,11 +46,10 @@ bool is_compared(const ParsedStatement& s, const SyntaxNode& node) {
 
 }  // namespace
 
-void compare_as_numbers(const ParsedStatement& s, const Decimals& is_decimal, Edits& edits) {
+void compare_as_numbers(const ParsedStatement& s, const Decimals& is_decimal, Replacements& changes) {
   for (const SyntaxNode& node : s.tree().nodes()) {
     if (!returns_decimal(s, node, is_decimal) || !is_compared(s, node)) continue;
-    edits.insert(s.tokens[node.span.first].offset, "CAST(");
-    edits.insert(s.tokens[node.span.last - 1].end(), " AS NUMERIC)");
+    changes.wrap(node, [](const Subtree& value) { return build::cast(value, "NUMERIC"); });
   }
 }
 

@@ -7,12 +7,11 @@
 #include <functional>
 #include <string_view>
 
-#include "sql/parse/head.hpp"
-#include "sql/rewrite/rewriter.hpp"
+#include "sql/tree/replacements.hpp"
 
 namespace ddb::sql {
 
 /// Where such a result is compared or sorted by, CAST(... AS NUMERIC) stands around it. `is_decimal`: of a column's name.
-void compare_as_numbers(const ParsedStatement& s, const std::function<bool(std::string_view)>& is_decimal, Edits& edits);
+void compare_as_numbers(const ParsedStatement& s, const std::function<bool(std::string_view)>& is_decimal, Replacements& changes);
 
 }  // namespace ddb::sql

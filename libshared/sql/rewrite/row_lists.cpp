@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "sql/bind/resolver.hpp"
+#include "sql/tree/build.hpp"
 
 namespace ddb::sql {
 
@@ -30,7 +31,7 @@ bool can_be_taken_apart(Resolver& names, const SyntaxNode& in) {
 
 }  // namespace
 
-void keep_row_lists_whole(const ParsedStatement& s, const Schema& schema, Edits& edits, bool temporary) {
+void keep_row_lists_whole(const ParsedStatement& s, const Schema& schema, Replacements& changes, bool temporary) {
   bool may_have_one = false;
   for (size_t i = 1; i < s.tokens.size(); ++i) may_have_one |= s.is(i, "IN") && s.symbol(i - 1, ")");
   if (!may_have_one) return;
@@ -42,8 +43,7 @@ void keep_row_lists_whole(const ParsedStatement& s, const Schema& schema, Edits&
     // A result without an alias is named by its text, and no condition can use it.
     const bool names_result = node.clause().is(NodeKind::result) && node.clause().token == SyntaxNode::no_token;
     if (names_result || (!temporary && can_be_taken_apart(resolver, node))) continue;
-    edits.insert(s.tokens[node.span.first].offset, "+(");
-    edits.insert(s.tokens[node.span.last - 1].end(), ")");
+    changes.wrap(node, build::opaque);
   }
 }
 

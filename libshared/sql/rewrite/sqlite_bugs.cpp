@@ -87,7 +87,7 @@ void turn_off(sqlite3* db, Optimizations unsafe) {
   sqlite3_test_control(SQLITE_TESTCTRL_OPTIMIZATIONS, db, present_bugs().never_safe | unsafe);
 }
 
-void avoid_sqlite_bugs(const ParsedStatement& s, const Schema& schema, Edits& edits, const StatementOrigin& origin) {
+void avoid_sqlite_bugs(const ParsedStatement& s, const Schema& schema, Replacements& changes, const StatementOrigin& origin) {
   const std::vector<SqliteBug>& present = present_bugs().rewritten;
   if (present.empty() || !may_have_bug(s)) return;
   const VisibleRelations names{schema, origin.is_temporary, origin.db};
@@ -97,11 +97,11 @@ void avoid_sqlite_bugs(const ParsedStatement& s, const Schema& schema, Edits& ed
     const BugSite at{s, node, schema, origin.is_temporary, resolver, origin.is_translated};
     for (const SqliteBug& bug : present) {
       if (!node.is(bug.kind) || !bug.has_form(at)) continue;
-      bug.rewrite(at, edits);
+      bug.rewrite(at, changes);
       rewritten_end = node.span.last;
     }
     if (node.is(NodeKind::result) && node.token == SyntaxNode::no_token && rewritten_end > node.span.first)
-      at.wrap(node, "", " AS " + quote_name(node[0].is(NodeKind::column) ? s.name(node[0].token) : s.cut(node.span)), edits);
+      changes.add_alias(node, node[0].is(NodeKind::column) ? s.name(node[0].token) : s.cut(node.span));
   }
 }
 

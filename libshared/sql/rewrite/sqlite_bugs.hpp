@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "sql/rewrite/rewriter.hpp"
+#include "sql/tree/replacements.hpp"
 
 struct sqlite3;
 
@@ -38,7 +39,7 @@ struct StatementOrigin {
   sqlite3* db = nullptr;  // has the temporary objects, if there are any
 };
 /// Rewrites the forms that the running SQLite answers wrongly. Results keep their names.
-void avoid_sqlite_bugs(const ParsedStatement& s, const Schema& schema, Edits& edits, const StatementOrigin& origin = {});
+void avoid_sqlite_bugs(const ParsedStatement& s, const Schema& schema, Replacements& changes, const StatementOrigin& origin = {});
 /// Adds the functions that those rewrites call. They are never stored.
 void add_remedy_functions(sqlite3* db);
 

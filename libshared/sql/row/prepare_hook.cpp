@@ -39,10 +39,10 @@ PrepareHook::~PrepareHook() {
   prepare_hooks().by_connection.erase(db_);
 }
 
-Result<void> PrepareHook::run(sqlite3* db, std::string_view sql) {
+Result<void> PrepareHook::run(sqlite3* db, std::string_view sql, const ParsedStatement* parsed) {
   PrepareHook* const hook = prepare_hooks().find(db);
   if (hook == nullptr || hook->is_bypassed_) return {};
-  return hook->bypass([&] { return hook->body_(sql); });
+  return hook->bypass([&] { return hook->body_(sql, parsed); });
 }
 
 Result<void> PrepareHook::bypass(const std::function<Result<void>()>& work) {

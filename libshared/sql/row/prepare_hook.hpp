@@ -13,11 +13,13 @@ struct sqlite3;
 
 namespace ddb::sql {
 
+struct ParsedStatement;
+
 /// While it exists, it sees all SQL of Query::prepare() and run_with_library() on its connection, which has no other hook.
 class PrepareHook {
  public:
-  /// An error must be the connection's last one, and fails the caller.
-  using Body = std::function<Result<void>(std::string_view sql)>;
+  /// An error must be the connection's last one, and fails the caller. `parsed`: the same statement; nullptr: only its text is known.
+  using Body = std::function<Result<void>(std::string_view sql, const ParsedStatement* parsed)>;
 
   PrepareHook(sqlite3* db, Body body);
   ~PrepareHook();
@@ -25,7 +27,7 @@ class PrepareHook {
   PrepareHook& operator=(const PrepareHook&) = delete;
 
   /// Calls the connection's hook, if it has one. Any thread.
-  static Result<void> run(sqlite3* db, std::string_view sql);
+  static Result<void> run(sqlite3* db, std::string_view sql, const ParsedStatement* parsed = nullptr);
   /// Calls `work`, whose SQL the hook does not see. The body itself runs in this way.
   Result<void> bypass(const std::function<Result<void>()>& work);
 

@@ -15,11 +15,19 @@ namespace ddb::sql {
 using codec::Value;
 using codec::ValueView;
 
+struct ParsedStatement;
+
 class Query {
  public:
   Query() = default;
   /// `keep`: it will be run often. The text behind the first statement is not looked at.
   static Result<Query> prepare(sqlite3* db, std::string_view sql, bool keep = false);
+  /// The same without a run of the lexer.
+  static Result<Query> prepare(sqlite3* db, const ParsedStatement& s, bool keep = false);
+  /// For a query that is run often, and that the optimizer is to see. If it has a FROM, it holds the statement until take_statement().
+  static Result<Query> prepare(sqlite3* db, std::shared_ptr<const ParsedStatement> s);
+  /// nullptr: it holds none.
+  std::shared_ptr<const ParsedStatement> take_statement() { return std::move(statement_); }
 
   explicit operator bool() const { return stmt_ != nullptr; }
   sqlite3_stmt* get() const { return stmt_.get(); }
@@ -43,7 +51,9 @@ class Query {
     void operator()(sqlite3_stmt* stmt) const;
   };
   explicit Query(sqlite3_stmt* stmt) : stmt_{stmt} {}
+  static Result<Query> prepare(sqlite3* db, std::string_view sql, const ParsedStatement* parsed, bool keep);
   std::unique_ptr<sqlite3_stmt, Finalize> stmt_;
+  std::shared_ptr<const ParsedStatement> statement_;
 };
 
 /// Resets a statement at the end of a scope, so that no cursor stays open.

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "env/yield.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema_text/table_descriptor.hpp"

@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "sql/parse/edits.hpp"
 #include "sql/parse/foreign_messages.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/rewrite/rewriter.hpp"

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sql/parse/edits.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/rewrite/rewriter.hpp"

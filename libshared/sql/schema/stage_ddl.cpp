@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sql/parse/edits.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/rewrite/decimal_results.hpp"
@@ -63,13 +64,14 @@ std::string with_rowid(std::string_view create_table, const Table& table) {
 
 /// What CHECKs and generated columns make of decimals.
 std::string with_numbers_compared(std::string_view create_table, const Table& table) {
-  Edits edits{create_table};
   const auto is_decimal = [&](std::string_view name) {
     const Column* const column = table.find_column(name);
     return column != nullptr && is_decimal_column(*column);
   };
-  compare_as_numbers(parse_statement(create_table), is_decimal, edits);
-  return edits.apply();
+  const ParsedStatement s = parse_statement(create_table);
+  Replacements changes{s};
+  compare_as_numbers(s, is_decimal, changes);
+  return std::string{changes.statement()->text};
 }
 
 Result<std::vector<std::string>> renamed_ddl(sqlite3* db, const Table& table) {

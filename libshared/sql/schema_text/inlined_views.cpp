@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "sql/bind/sources.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/parse/syntax_tree.hpp"

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/create_text.hpp"
 #include "sql/schema_text/marks.hpp"

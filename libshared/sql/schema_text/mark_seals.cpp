@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "sql/parse/edits.hpp"
 #include "sql/parse/foreign_messages.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/marks.hpp"

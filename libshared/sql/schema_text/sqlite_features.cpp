@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "sql/parse/edits.hpp"
 #include "sql/parse/foreign_messages.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/possible_names.hpp"

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/marks.hpp"
 

@@ -116,7 +116,8 @@ Executed Dispatcher::dispatch(const Request& request, Delivery& delivery) {
     const Error error{Code::usage, "a statement cannot have a NUL byte in it", "write char(0), or bind the value", {}};
     return std::unexpected(SqlError{error, "42601", position_at(request.sql, nul)});
   }
-  const ParsedStatement s = parse_statement(request.sql);
+  std::optional<ParsedStatement> own;
+  const ParsedStatement& s = request.parsed != nullptr ? *request.parsed : own.emplace(parse_statement(request.sql));
   return dispatch_parsed(s, {request.sql, request.parameters, &s, request.options}, delivery);
 }
 

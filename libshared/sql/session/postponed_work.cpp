@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sql/change/add_primary_key.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/group_request.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/rewrite/rewriter.hpp"

@@ -7,6 +7,7 @@
 
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/sqlite_error.hpp"
+#include "sql/rewrite/read_names.hpp"
 #include "sql/schema/foreign_key.hpp"
 
 namespace ddb::sql {
@@ -40,9 +41,10 @@ Executed TableCopier::create_as(const ParsedStatement& s, std::span<const Parame
 /// SQLite writes it for a temporary table of the same name.
 SqlResult<std::string> TableCopier::definition_for_query(const ParsedStatement& s) {
   const CreateAsHead& head = s.head.create_as;
-  Edits edits{s.text};
-  replace_names(s, *work_.schema(), edits);
-  const std::string select = edits.apply(s.tokens[head.select.first].offset, s.tokens[head.select.last - 1].end());
+  Replacements changes{s};
+  replace_names(s, *work_.schema(), changes);
+  const StatementPtr renamed = changes.statement();
+  const std::string_view select = renamed->cut(renamed->head.create_as.select);
   const auto first_text = [db = work_.db()](const std::string& sql) -> SqlResult<std::string> {
     const auto query = Query::prepare(db, sql);
     const int rc = query ? query->step() : SQLITE_ERROR;

@@ -1,6 +1,7 @@
 #include "sql/tree/build.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -30,6 +31,7 @@ class Node {
     for (bool is_first = true; Subtree & item : items) (std::exchange(is_first, false) ? *this : put(",")).put(std::move(item));
     return *this;
   }
+  Node& enclosed(Subtree child) { return put("(").put(std::move(child)).put(")"); }
   Node& alias(std::string_view unquoted) { return unquoted.empty() ? *this : put("AS").name(unquoted).mark(); }
   Node& clause(Subtree child) {
     for (Subtree::Piece& keyword : keywords_of(child.kind())) add(std::move(keyword));
@@ -92,6 +94,13 @@ Subtree list_of(NodeKind list, NodeKind item, Subtrees items) {
 
 }  // namespace
 
+Subtree::Piece word(std::string_view text) { return {.text = std::string{text}}; }
+Subtree::Piece quoted(std::string_view name) { return {.kind = TokenKind::quoted, .text = quote_name(name)}; }
+Subtree::Piece symbol(std::string_view text) {
+  const bool touches = text == ")" || text == "," || text == ".";
+  return {.kind = TokenKind::symbol, .text = std::string{text}, .gap = touches ? "" : " "};
+}
+
 Subtree literal(TokenKind kind, std::string spelling) {
   return Node{NodeKind::literal}.token(kind, std::move(spelling)).mark().done();
 }
@@ -117,6 +126,8 @@ Subtree prefix(std::string_view symbol, Subtree operand) {
       .operand(std::move(operand))
       .done();
 }
+
+Subtree opaque(const Subtree& operand) { return prefix("+", operand); }
 
 Subtree infix(Subtree left, std::string_view symbol, Subtree right) {
   return Node{NodeKind::binary, precedence_of(symbol)}
@@ -162,10 +173,21 @@ Subtree call(std::string_view function, Subtrees arguments) {
 }
 Subtree call_on_rows(std::string_view function) { return opened_call(function).put("*").put(")").done(); }
 
-Subtree case_when(Subtree condition, Subtree outcome) {
+Subtree case_when(Subtree condition, Subtree outcome) { return cases({std::move(condition), std::move(outcome)}); }
+
+Subtree cases(Subtrees branches) {
+  DDB_ASSERT(branches.size() >= 2);
   Node node{NodeKind::cases};
-  node.put("CASE").put("WHEN").put(std::move(condition)).put("THEN");
-  return node.put(Node{NodeKind::outcome}.put(std::move(outcome)).done()).put("END").done();
+  node.put("CASE");
+  for (size_t i = 0; i < branches.size(); ++i) {
+    if (i % 2 == 0 && i + 1 < branches.size()) node.put("WHEN").put(std::move(branches[i]));
+    else node.put(i % 2 == 0 ? "ELSE" : "THEN").put(Node{NodeKind::outcome}.put(std::move(branches[i])).done());
+  }
+  return node.put("END").done();
+}
+
+Subtree cast(Subtree value, std::string_view type) {
+  return Node{NodeKind::cast}.put("CAST").touch().put("(").put(std::move(value)).put("AS").put(type).put(")").done();
 }
 
 Subtree subquery(Subtree query) { return Node{NodeKind::subquery}.put("(").put(std::move(query)).put(")").done(); }
@@ -175,9 +197,30 @@ Subtree star() { return Node{NodeKind::star}.put("*").done(); }
 Subtree result(Subtree expression, std::string_view alias) {
   return Node{NodeKind::result}.put(std::move(expression)).alias(alias).done();
 }
-Subtree table(std::string_view name) { return Node{NodeKind::table}.name(name).mark().done(); }
-Subtree source(Subtree item, std::string_view alias) { return Node{NodeKind::source}.put(std::move(item)).alias(alias).done(); }
-Subtree from(Subtree item, std::string_view alias) { return Node{NodeKind::from}.put(source(std::move(item), alias)).done(); }
+Subtree results(Subtrees items) { return list_of(NodeKind::results, NodeKind::result, std::move(items)); }
+
+Subtree table(std::string_view name, std::string_view schema) {
+  Node node{NodeKind::table};
+  if (!schema.empty()) (schema == "main" ? node.put(schema) : node.name(schema)).put(".");
+  return node.name(name).mark().done();
+}
+
+Subtree source(Subtree item, std::string_view alias, bool is_not_indexed) {
+  Node node{NodeKind::source};
+  node.put(std::move(item)).alias(alias);
+  return (is_not_indexed ? node.put("NOT").put("INDEXED") : node).done();
+}
+
+Subtree from(Subtree item, std::string_view alias, bool is_not_indexed) {
+  return Node{NodeKind::from}.put(source(std::move(item), alias, is_not_indexed)).done();
+}
+
+Subtree from_both(Subtree first, const Subtree& others) {
+  Node node{NodeKind::from};
+  node.put(std::move(first)).touch().put(Node{NodeKind::join}.put(",").done());
+  for (Subtree& part : others.children()) node.put(std::move(part));
+  return node.done();
+}
 
 Subtree sort_term(Subtree expression, bool descending, bool nulls_last) {
   Node node{NodeKind::sort_term};
@@ -196,6 +239,7 @@ std::vector<Subtree::Piece> keywords_of(NodeKind clause) {
     case NodeKind::group_by: return {{.text = "GROUP"}, {.text = "BY"}};
     case NodeKind::having: return {{.text = "HAVING"}};
     case NodeKind::order_by: return {{.text = "ORDER"}, {.text = "BY"}};
+    case NodeKind::results: return {{.text = "RETURNING"}};
     case NodeKind::limit: return {{.text = "LIMIT"}};
     default: return {};
   }
@@ -203,7 +247,7 @@ std::vector<Subtree::Piece> keywords_of(NodeKind clause) {
 
 Subtree query(Select select) {
   Node arm{NodeKind::select};
-  arm.put("SELECT").put(list_of(NodeKind::results, NodeKind::result, std::move(select.results)));
+  arm.put("SELECT").put(results(std::move(select.results)));
   if (select.from) arm.clause(*std::move(select.from));
   if (select.where) arm.clause(clause(NodeKind::where, {*std::move(select.where)}));
   if (!select.group_by.empty()) arm.clause(clause(NodeKind::group_by, std::move(select.group_by)));
@@ -213,10 +257,60 @@ Subtree query(Select select) {
   whole.put(arm.done());
   if (!select.order_by.empty()) whole.clause(list_of(NodeKind::order_by, NodeKind::sort_term, std::move(select.order_by)));
   if (!select.limit) return whole.done();
+  if (select.limit->is(NodeKind::limit)) return whole.clause(*std::move(select.limit)).done();
   Node limit{NodeKind::limit};
   limit.put(*std::move(select.limit));
   if (select.offset) limit.put("OFFSET").mark().put(*std::move(select.offset));
   return whole.clause(limit.done()).done();
+}
+
+Subtree query_of_arm(Subtree arm) { return Node{NodeKind::query}.put(std::move(arm)).done(); }
+Subtree values(Subtrees one_row) { return Node{NodeKind::values}.put("VALUES").put(row(std::move(one_row))).done(); }
+
+Subtree name(std::string_view unquoted) { return Node{NodeKind::name}.name(unquoted).mark().done(); }
+
+Subtree names(const std::vector<std::string>& unquoted) {
+  return Node{NodeKind::names}.list({std::from_range, unquoted | std::views::transform(name)}).done();
+}
+
+std::vector<std::string> numbered_names(size_t count) {
+  std::vector<std::string> all;
+  while (all.size() < count) all.push_back("$" + std::to_string(all.size() + 1));
+  return all;
+}
+
+Subtrees columns(const std::vector<std::string>& unquoted) {
+  return {std::from_range, unquoted | std::views::transform([](const std::string& one) { return column({}, one); })};
+}
+
+Subtree common_table(std::string_view table_name, const std::vector<std::string>& column_names, Subtree body, Storage storage) {
+  Node node{NodeKind::common_table};
+  node.name(table_name).mark();
+  if (!column_names.empty()) node.touch().enclosed(names(column_names));
+  node.put("AS");
+  if (storage == Storage::not_materialized) node.put("NOT");
+  if (storage != Storage::any) node.put("MATERIALIZED");
+  return node.enclosed(std::move(body)).done();
+}
+
+Subtree with(Subtrees common_tables) { return Node{NodeKind::with}.put("WITH").list(std::move(common_tables)).done(); }
+
+Subtree behind(Subtree with_clause, const Subtree& body) {
+  DDB_ASSERT(body.is(NodeKind::query));
+  return body.with_first({.child = std::move(with_clause)});
+}
+
+Subtree renamed_columns(std::string_view table_name, const std::vector<std::string>& column_names, Subtree body,
+                        Storage storage) {
+  return query({.with = with({common_table(table_name, column_names, std::move(body), storage)}),
+                .results = {star()},
+                .from = from(table(table_name))});
+}
+
+Subtree assignment(const std::vector<std::string>& column_names, Subtree value) {
+  Node node{NodeKind::assignment};
+  column_names.size() == 1 ? node.name(column_names.front()) : node.enclosed(names(column_names));
+  return node.put("=").put(std::move(value)).done();
 }
 
 }  // namespace ddb::sql::build

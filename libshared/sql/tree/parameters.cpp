@@ -1,8 +1,8 @@
 #include "sql/tree/parameters.hpp"
 
-#include "base/assert.hpp"
+#include <algorithm>
+
 #include "sql/parse/parameters.hpp"
-#include "sql/tree/build.hpp"
 
 namespace ddb::sql {
 
@@ -14,18 +14,24 @@ std::vector<const SyntaxNode*> parameter_nodes(const ParsedStatement& s) {
 }
 
 void number_parameters(const ParsedStatement& s, Replacements& changes) {
+  if (!std::ranges::contains(s.tokens, TokenKind::parameter, &Token::kind)) return;
   const std::vector<const SyntaxNode*> nodes = parameter_nodes(s);
-  if (nodes.empty()) return;
   auto node = nodes.begin();
   for (const ParameterUse& use : parameter_uses(s)) {
     if (node == nodes.end() || s.tokens[(*node)->token].offset != use.offset) continue;  // SQLite will refuse it there
-    if (use.text != "?" + std::to_string(use.number)) changes.replace(**node, build::parameter(use.number));
+    if (use.text != "?" + std::to_string(use.number))
+      changes.respell((*node)->token, {.kind = TokenKind::parameter, .text = "?" + std::to_string(use.number)});
     ++node;
   }
 }
 
+StatementPtr with_numbered_parameters(const ParsedStatement& s) {
+  Replacements changes{s};
+  number_parameters(s, changes);
+  return changes.statement();
+}
+
 StatementPtr with_numbered_parameters(const StatementPtr& statement) {
-  DDB_ASSERT(statement->tree().root() != nullptr);
   Replacements changes{*statement};
   number_parameters(*statement, changes);
   return changes.empty() ? statement : changes.statement();

@@ -12,7 +12,8 @@ std::vector<const SyntaxNode*> parameter_nodes(const ParsedStatement& s);
 
 /// Gives each parameter its number, so that it keeps its value if a pass copies, moves or drops others.
 void number_parameters(const ParsedStatement& s, Replacements& changes);
-/// The same statement if all have their numbers. It must have a tree.
+StatementPtr with_numbered_parameters(const ParsedStatement& s);
+/// Returns the same statement if all have their numbers.
 StatementPtr with_numbered_parameters(const StatementPtr& statement);
 
 }  // namespace ddb::sql

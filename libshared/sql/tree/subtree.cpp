@@ -1,161 +1,164 @@
 #include "sql/tree/subtree.hpp"
 
 #include <algorithm>
-#include <deque>
+#include <iterator>
 
 #include "base/assert.hpp"
 
 namespace ddb::sql {
 
 struct Subtree::Built {
+  Built(const SyntaxNode& node, std::vector<Piece> all) : shape{node.shape()}, pieces{std::move(all)}, loosest{node.loosest} {
+    DDB_ASSERT(!pieces.empty());
+    for (const Piece& piece : pieces) {
+      size += piece.child ? piece.child->size() : std::max<size_t>(piece.written.last - piece.written.first, 1);
+      if (piece.child && node.kind >= NodeKind::unary) loosest = std::min(loosest, piece.child->loosest());
+    }
+  }
+
   SyntaxNode shape;
   std::vector<Piece> pieces;
+  Precedence loosest;
+  size_t size = 0;
 };
 
-namespace {
+Subtree::Subtree(const SyntaxNode& shape, std::vector<Piece> pieces)
+    : built_{std::make_shared<const Built>(shape, std::move(pieces))}, node_{&built_->shape} {}
 
-struct OwnedStatement {
-  std::string text;
-  ParsedStatement parsed{};
-};
+Subtree::Subtree(const ParsedStatement& s, const SyntaxNode& node, std::vector<Piece> pieces)
+    : statement_{&s}, built_{std::make_shared<const Built>(node, std::move(pieces))}, node_{&node} {}
 
-/// The node without its place in a statement.
-SyntaxNode shape_of(const SyntaxNode& node) {
-  return {.kind = node.kind,
-          .loosest = node.loosest,
-          .keeps_left = node.keeps_left,
-          .keeps_right = node.keeps_right,
-          .is_natural = node.is_natural,
-          .is_cross = node.is_cross};
+Precedence Subtree::loosest() const { return built_ ? built_->loosest : node_->loosest; }
+
+size_t Subtree::size() const { return built_ ? built_->size : node_->span.last - node_->span.first; }
+
+std::vector<Subtree> Subtree::children() const {
+  std::vector<Subtree> all;
+  auto old = node_->children.begin();
+  const auto add_within = [&](TokenSpan span) {
+    for (; old != node_->children.end() && (*old)->span.last <= span.last; ++old)
+      if ((*old)->span.first >= span.first) all.emplace_back(*statement_, **old);
+  };
+  if (!built_) return add_within(node_->span), all;
+  for (const Piece& piece : built_->pieces) {
+    if (piece.child) all.push_back(*piece.child);
+    else if (piece.text.empty()) add_within(piece.written);
+  }
+  return all;
 }
 
-/// True of a character that never joins its neighbour in one token.
-bool separates_tokens(char c) { return std::string_view{" \t\n(),"}.contains(c); }
-
-}  // namespace
-
-Subtree::Subtree(const SyntaxNode& shape, std::vector<Piece> pieces) {
-  DDB_ASSERT(!pieces.empty());
-  auto built = std::make_shared<Built>(shape_of(shape), std::move(pieces));
-  for (const Piece& piece : built->pieces)
-    if (piece.child && shape.kind >= NodeKind::unary)
-      built->shape.loosest = std::min(built->shape.loosest, piece.child->loosest());
-  node_ = &built->shape;
-  built_ = std::move(built);
+Subtree Subtree::with_first(Piece piece) const {
+  std::vector<Piece> pieces = built_ ? built_->pieces : std::vector<Piece>{{.written = node_->span}};
+  pieces.front().gap = " ";
+  pieces.insert(pieces.begin(), std::move(piece));
+  return statement_ != nullptr ? Subtree{*statement_, *node_, std::move(pieces)} : Subtree{*node_, std::move(pieces)};
 }
 
-/// Writes the text, the tokens and the nodes of a subtree in one walk. As in the parser, a node adopts its children from a stack.
+/// Gives a subtree to a writer, and notes where some of its parts get to.
 class SubtreeLayout {
  public:
-  /// `hole`: a new node whose offsets are noted; may be nullptr.
-  explicit SubtreeLayout(bool makes_tree, const Subtree* hole = nullptr) : makes_tree_{makes_tree}, hole_{hole} {}
+  /// Bytes of the text, and where they stood in the traced statement.
+  struct Run {
+    size_t end, size, written;
+    bool is_respelled;
+  };
+
+  explicit SubtreeLayout(bool makes_tree) : out{makes_tree} {}
+
+  void add_statement(const Subtree& root, const ParsedStatement* around) {
+    if (around != nullptr && around->head.explained > 0) {
+      out.copy(*around, {0, around->head.explained}, nullptr);
+      out.gap(" ");
+    }
+    add(root);
+    // SQLite takes a comment at the end for a part of the last result's name.
+    if (around != nullptr) out.gap(end_of(*around));
+  }
 
   void add(const Subtree& subtree) {
-    if (subtree.built_ == nullptr) return copy(*subtree.statement_, *subtree.node_);
-    if (hole_ != nullptr && subtree.built_ == hole_->built_) return holes_.push_back(text_.size());
-    SyntaxNode node = subtree.built_->shape;
-    node.span.first = tokens_.size();
-    size_t children = 0;
+    if (!subtree.built_) return add_unchanged(subtree);
+    if (hole != nullptr && subtree.built_ == hole->built_) return holes.push_back(out.bytes());
+    const StatementWriter::Start start = out.open();
+    size_t named = SyntaxNode::no_token;
     for (const Subtree::Piece& piece : subtree.built_->pieces) {
-      if (&piece != &subtree.built_->pieces.front()) text_ += piece.gap;
-      if (piece.is_named_token) node.token = tokens_.size();
-      if (piece.child) add(*piece.child), ++children;
-      else add_token(piece.kind, piece.text);
+      if (&piece != subtree.built_->pieces.data()) out.gap(piece.gap);
+      if (piece.child) add(*piece.child);
+      else add_tokens(subtree, piece, named);
     }
-    node.span.last = tokens_.size();
-    if (makes_tree_) adopt(std::move(node), children);
+    close(start, *subtree.node_, named);
   }
 
-  void add_token(TokenKind kind, std::string_view text) {
-    const bool is_dot = text == ".";  // it stands only between names
-    if (!std::exchange(follows_dot_, is_dot) && !is_dot) separate_from(text.front());
-    if (makes_tree_) tokens_.push_back({kind, text_.size(), text.size()});
-    text_ += text;
-  }
-
-  StatementPtr statement() && {
-    const auto owned = std::make_shared<OwnedStatement>(std::move(text_));
-    ParsedStatement& s = owned->parsed;
-    s = {.text = owned->text, .tokens = std::move(tokens_), .tail = owned->text.size(), .head = {}};
-    s.head = parse_head(s, s.all());
-    s.parsed_tree = std::make_shared<const SyntaxTree>(s, std::move(nodes_));
-    return {owned, &s};
-  }
-
-  std::string text() && { return std::move(text_); }
-  const std::vector<size_t>& holes() const { return holes_; }
+  StatementWriter out;
+  const Subtree* hole = nullptr;  // a new node that is left out
+  std::vector<size_t> holes;      // its offsets
+  const ParsedStatement* traced = nullptr;
+  std::vector<Run> runs;
 
  private:
-  /// A new operand may stand where the old one needed no space, as in NOT(a) or 1-(-2).
-  void separate_from(char next) {
-    if (!text_.empty() && !separates_tokens(text_.back()) && !separates_tokens(next)) text_ += ' ';
+  /// What stands behind the last token, up to a closing semicolon.
+  static std::string_view end_of(const ParsedStatement& s) {
+    const std::string_view rest = s.text.substr(0, s.tail).substr(s.tokens.back().end());
+    return rest.ends_with(';') ? rest.substr(0, rest.size() - 1) : rest;
   }
 
-  void copy(const ParsedStatement& s, const SyntaxNode& root) {
-    const std::string_view written = s.cut(root.span);
-    separate_from(written.front());
-    const size_t offset = text_.size(), first = tokens_.size();
-    text_ += written;
-    if (!makes_tree_) return;
-    for (size_t i = root.span.first; i < root.span.last; ++i)
-      tokens_.push_back({s.tokens[i].kind, offset + s.tokens[i].offset - s.tokens[root.span.first].offset, s.tokens[i].size});
-    const auto moved = [&](size_t token) { return token == SyntaxNode::no_token ? token : first + token - root.span.first; };
-    const auto precedes = [&](const SyntaxNode& one) { return one.span.last <= root.span.first; };
-    for (auto old = std::ranges::partition_point(s.tree().nodes(), precedes);; ++old) {
-      SyntaxNode node = shape_of(*old);
-      node.span = {moved(old->span.first), moved(old->span.last)};
-      node.token = moved(old->token);
-      adopt(std::move(node), old->children.size());
-      if (&*old == &root) return;
-    }
+  // These stay out of the frames of the recursion.
+
+  [[gnu::noinline]] void add_unchanged(const Subtree& subtree) {
+    const SyntaxNode& node = *subtree.node_;
+    const StatementWriter::Start start = out.open();
+    size_t named = SyntaxNode::no_token;
+    add_tokens(subtree, {.written = node.span}, named);
+    close(start, node, named);
   }
 
-  void adopt(SyntaxNode made, size_t children) {
-    DDB_ASSERT(children <= orphans_.size());
-    SyntaxNode& node = nodes_.emplace_back(std::move(made));
-    node.children.assign(orphans_.end() - static_cast<ptrdiff_t>(children), orphans_.end());
-    for (; children > 0; --children, orphans_.pop_back()) orphans_.back()->parent = &node;
-    if (node.is(NodeKind::query)) node.token = node[node[0].is(NodeKind::with) ? 1 : 0].span.first;
-    orphans_.push_back(&node);
+  [[gnu::noinline]] void add_tokens(const Subtree& owner, const Subtree::Piece& piece, size_t& named) {
+    const auto [first, last] = piece.written;
+    const size_t next = out.open().token, token = owner.node_->token;
+    if (piece.is_named_token) named = next;
+    if (token >= first && token < last) named = next + token - first;
+    if (piece.text.empty()) out.copy(*owner.statement_, piece.written, owner.node_);
+    else out.token(piece.kind, piece.text);
+    if (traced == nullptr || owner.statement_ != traced || piece.written.empty()) return;
+    const size_t size = piece.text.empty() ? traced->cut(piece.written).size() : piece.text.size();
+    runs.push_back({out.bytes(), size, traced->tokens[first].offset, !piece.text.empty()});
   }
 
-  const bool makes_tree_;
-  const Subtree* const hole_;
-  std::string text_;
-  std::vector<Token> tokens_;
-  std::deque<SyntaxNode> nodes_;
-  std::vector<SyntaxNode*> orphans_;  // nodes without a parent yet
-  std::vector<size_t> holes_;
-  bool follows_dot_ = false;
+  [[gnu::noinline]] void close(StatementWriter::Start start, const SyntaxNode& node, size_t named) {
+    SyntaxNode shape = node.shape();
+    shape.token = named;
+    out.close(start, shape);
+  }
 };
 
-StatementPtr parse_owned(std::string text) {
-  const auto owned = std::make_shared<OwnedStatement>(std::move(text));
-  owned->parsed = parse_statement(owned->text);
-  (void)owned->parsed.tree();
-  return {owned, &owned->parsed};
+StatementPtr lay_out(const Subtree& root, const ParsedStatement* around) {
+  SubtreeLayout layout{true};
+  layout.add_statement(root, around);
+  return std::move(layout.out).statement();
 }
 
-StatementPtr lay_out(const Subtree& root, const ParsedStatement* explained) {
-  SubtreeLayout layout{true};
-  for (size_t i = 0; explained != nullptr && i < explained->head.explained; ++i)
-    layout.add_token(TokenKind::word, explained->at(i));
-  layout.add(root);
-  return std::move(layout).statement();
+size_t written_offset(const Subtree& root, const ParsedStatement& around, size_t offset) {
+  SubtreeLayout layout{false};
+  layout.traced = &around;
+  layout.add_statement(root, &around);
+  const auto run = std::ranges::upper_bound(layout.runs, offset, {}, &SubtreeLayout::Run::end);
+  if (run == layout.runs.end()) return around.tokens.back().end();
+  const size_t begin = run->end - run->size;
+  return run->is_respelled || offset < begin ? run->written : run->written + offset - begin;
 }
 
 std::string print(const Subtree& subtree) {
   SubtreeLayout layout{false};
   layout.add(subtree);
-  return std::move(layout).text();
+  return std::move(layout.out).text();
 }
 
 std::optional<std::pair<std::string, std::string>> print_around(const Subtree& subtree, const Subtree& hole) {
-  SubtreeLayout layout{false, &hole};
+  SubtreeLayout layout{false};
+  layout.hole = &hole;
   layout.add(subtree);
-  if (layout.holes().size() != 1) return std::nullopt;
-  const size_t at = layout.holes().front();
-  const std::string text = std::move(layout).text();
+  if (layout.holes.size() != 1) return std::nullopt;
+  const size_t at = layout.holes.front();
+  const std::string text = std::move(layout.out).text();
   return std::pair{text.substr(0, at) + " ", " " + text.substr(at)};
 }
 

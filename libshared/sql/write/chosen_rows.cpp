@@ -15,7 +15,7 @@ struct ChosenRows::Module {
 
     static std::unique_ptr<List> connect(void* aux, const char*, std::string& declaration) {
       // Not HIDDEN: in a trigger, SQLite 3.54 reads the FROM of an UPDATE through a subquery.
-      declaration = "CREATE TABLE x(" + chosen_names().column + ")";
+      declaration = "CREATE TABLE x(" + quote_name(chosen_names().column) + ")";
       return std::make_unique<List>(sqlite3_vtab{}, static_cast<const ChosenRows*>(aux));
     }
     static int best_index(sqlite3_index_info& info) {
@@ -52,13 +52,13 @@ struct ChosenRows::Module {
 };
 
 ChosenRows::ChosenRows(sqlite3* db) {
-  const auto add = [&](std::string_view name, int arguments, void (*function)(sqlite3_context*, int, sqlite3_value**)) {
-    sqlite3_create_function_v2(db, unquote(name).c_str(), arguments, SQLITE_UTF8, this, function, nullptr, nullptr, nullptr);
+  const auto add = [&](const std::string& name, int arguments, void (*function)(sqlite3_context*, int, sqlite3_value**)) {
+    sqlite3_create_function_v2(db, name.c_str(), arguments, SQLITE_UTF8, this, function, nullptr, nullptr, nullptr);
   };
   add(chosen_names().pack, -1, Module::pack);
   add(chosen_names().cell, 1, Module::cell);
   const sqlite3_module& module = table_module<Module::List, Module::Cursor>;
-  DDB_ASSERT(sqlite3_create_module_v2(db, unquote(chosen_names().table).c_str(), &module, this, nullptr) == SQLITE_OK);
+  DDB_ASSERT(sqlite3_create_module_v2(db, chosen_names().table.c_str(), &module, this, nullptr) == SQLITE_OK);
 }
 
 void ChosenRows::clear() {

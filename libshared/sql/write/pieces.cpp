@@ -4,16 +4,15 @@
 #include <array>
 
 #include "sql/parse/assignments.hpp"
+#include "sql/parse/change_clauses.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/tree/build.hpp"
 #include "sql/write/plain_stage.hpp"
 #include "sql/write/temporary.hpp"
 
 namespace ddb::sql {
 
 namespace {
-
-size_t first_byte_of(const ParsedStatement& s, TokenSpan span) { return s.tokens[span.first].offset; }
-size_t byte_after(const ParsedStatement& s, TokenSpan span) { return s.tokens[span.last - 1].end(); }
 
 /// SQLite takes the time once for each run of a statement: pieces would tell of several.
 bool tells_time(const ParsedStatement& s) {
@@ -120,25 +119,31 @@ bool may_choose_otherwise(const ParsedStatement& s, const DmlHead& change, const
   return !has_snapshot && change.from.empty() && (changed.is_read_in(s, change.where) || changed.is_read_in(s, change.with));
 }
 
-std::optional<SplitInsert> split_insert(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema,
-                                        Edits& edits) {
-  const DmlHead& d = head.dml;
-  const bool from_query = head.kind == StatementKind::insert && !d.source.empty() && d.rows.empty() && !d.default_values;
+std::optional<Subtree> separate_source(const ParsedStatement& s, const Table& table, const Schema& schema,
+                                       const Replacements& changes) {
+  const DmlHead& d = s.head.dml;
+  const bool from_query = s.head.kind == StatementKind::insert && !d.source.empty() && d.rows.empty() && !d.default_values;
   if (!from_query || !d.upsert.empty() || needs_claims(d, table)) return std::nullopt;
   if (!d.with.empty() && !s.is_any(d.source.first, {"SELECT", "VALUES"})) return std::nullopt;
   const auto is_parameter = [&](const SyntaxNode& node) {
     return node.is(NodeKind::literal) && s.tokens[node.token].kind == TokenKind::parameter;
   };
   if (s.tree().may_have(d.returning, is_parameter)) return std::nullopt;  // beside those of a row
-  const std::string with = d.with.empty() ? "" : edits.apply(first_byte_of(s, d.with), byte_after(s, d.with)) + " ";
-  const std::string rows{internal::source_table};
-  SplitInsert out;
-  out.source = with + edits.apply(first_byte_of(s, d.source), byte_after(s, d.source));
-  if (!scans_one_table(s, d, table, schema) || !has_plain_stage(table, schema))
-    out.source = "WITH " + rows + " AS MATERIALIZED (" + out.source + ") SELECT * FROM " + rows;
-  out.before = s.text.substr(s.tokens[d.verb].offset, first_byte_of(s, d.source) - s.tokens[d.verb].offset);
-  out.behind = s.text.substr(byte_after(s, d.source), s.tail - byte_after(s, d.source));
-  return out;
+  const ChangeClauses clauses{s, d};
+  const Subtree own = changes.of(*clauses.source);
+  const Subtree source = clauses.with != nullptr ? build::behind(changes.of(*clauses.with), own) : own;
+  if (scans_one_table(s, d, table, schema) && has_plain_stage(table, schema)) return source;
+  return build::renamed_columns(unquote(internal::source_table), {}, source, build::Storage::materialized);
+}
+
+StatementPtr insert_of_one_row(const ParsedStatement& s, size_t columns) {
+  const ChangeClauses clauses{s, s.head.dml};
+  build::Subtrees row;
+  while (row.size() < columns) row.push_back(build::parameter(row.size() + 1));
+  Replacements changes{s};
+  if (clauses.with != nullptr) changes.splice(clauses.change, clauses.with->span);
+  changes.replace(*clauses.source, build::query_of_arm(build::values(std::move(row))));
+  return changes.statement();
 }
 
 }  // namespace ddb::sql

@@ -9,6 +9,7 @@
 #include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/rewrite/rewriter.hpp"
+#include "sql/tree/replacements.hpp"
 
 namespace ddb::sql {
 
@@ -46,14 +47,11 @@ bool may_see_own_rows(const ParsedStatement& s, const Head& head, const ChangedT
 /// queries may see the first changes there, and SQLite before 3.49.2 loses rows of (a, b) IN in a unique index.
 bool may_choose_otherwise(const ParsedStatement& s, const DmlHead& change, const ChangedTable& changed, bool has_snapshot);
 
-/// An INSERT from a query as two statements: one gives the rows, the other, a text of its own, takes them.
-struct SplitInsert {
-  std::string source;  // does not see the rows that are inserted: if it might, it reads everything before it gives the first
-  std::string before;  // the row's VALUES
-  std::string behind;
-};
-/// No trigger of the table may run between its rows. `edits`: what the source needs, as any query does. nullopt: it cannot be taken apart.
-std::optional<SplitInsert> split_insert(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema,
-                                        Edits& edits);
+/// An INSERT from a query may run as two statements, if no trigger of the table runs between its rows. This one gives the rows, and does not see
+/// those that are inserted: if it might, it reads everything first. `changes`: what any query needs. nullopt: it cannot be taken apart.
+std::optional<Subtree> separate_source(const ParsedStatement& s, const Table& table, const Schema& schema,
+                                       const Replacements& changes);
+/// The other one takes a row as its parameters.
+StatementPtr insert_of_one_row(const ParsedStatement& s, size_t columns);
 
 }  // namespace ddb::sql

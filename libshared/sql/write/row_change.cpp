@@ -16,6 +16,7 @@
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema_text/default_text.hpp"
+#include "sql/tree/parameters.hpp"
 
 namespace ddb::sql {
 
@@ -32,15 +33,14 @@ struct Assignment {
 /// Cuts parts out of a statement, with its parameters numbered.
 class NumberedText {
  public:
-  explicit NumberedText(const ParsedStatement& s) : s_{s}, edits_{s.text} { number_parameters(s, edits_); }
+  explicit NumberedText(const ParsedStatement& s) : numbered_{with_numbered_parameters(s)} {}
 
-  std::string operator()(TokenSpan span) {
-    return span.empty() ? std::string{} : edits_.apply(s_.tokens[span.first].offset, s_.tokens[span.last - 1].end());
-  }
+  /// Numbers change no token's index.
+  std::string operator()(TokenSpan span) const { return std::string{numbered_->cut(span)}; }
 
   std::vector<Assignment> assignments(TokenSpan set) {
     std::vector<Assignment> out;
-    for (const SetTerm& term : set_terms(s_, set)) {
+    for (const SetTerm& term : set_terms(*numbered_, set)) {
       const std::vector<std::string>& names = term.columns;
       std::vector<std::string> numbers;
       for (size_t i = 0; i < names.size(); ++i) numbers.push_back(fmt::format("\"${}\"", i + 1));
@@ -57,8 +57,7 @@ class NumberedText {
   }
 
  private:
-  const ParsedStatement& s_;
-  Edits edits_;
+  StatementPtr numbered_;
 };
 
 /// As the connection has them: a stage's DEFAULTs may be in the session's own words.

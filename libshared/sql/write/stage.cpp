@@ -216,7 +216,7 @@ Stages::Stages(sqlite3* db, RowIds& row_ids, RowidFloors& floors, DrawnNumbers& 
   add(internal::text_function, 3, Hooks::text);
   add(internal::rowid_function, 1, Hooks::rowid);
   add(internal::load_function, 3, Hooks::load<false>);
-  add(chosen_names().choose, -1, Hooks::load<true>);
+  add(quote_name(chosen_names().choose), -1, Hooks::load<true>);
   add(internal::find_function, -1, Hooks::find);
   add(internal::claim_function, -1, Hooks::claim);
   sqlite3_preupdate_hook(db_, Hooks::preupdate, this);

@@ -6,8 +6,8 @@
 #include <algorithm>
 
 #include "sql/condition/volatile_calls.hpp"
-#include "sql/parse/foreign_messages.hpp"
 #include "sql/rewrite/rewriter.hpp"
+#include "sql/rewrite/stage_trigger.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/one_row_table.hpp"
 #include "sql/row/sqlite_versions.hpp"
@@ -16,6 +16,7 @@
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 #include "sql/write/pieces.hpp"
+#include "sql/write/stage_definition.hpp"
 #include "sql/write/typed_values.hpp"
 
 namespace ddb::sql {
@@ -67,42 +68,13 @@ std::string claimed_value(const Table& table, const Column& column) {
   return "coalesce(" + value + ", " + (column.affinity == Affinity::text ? "CAST(" + fallback + " AS TEXT)" : fallback) + ")";
 }
 
-/// It names every column, because in an UPDATE SQLite skips a CHECK whose columns stay as they are.
-std::string guard_of_exceptions(const Table& table) {
-  std::string out = "CASE WHEN " + std::string{check_waiver_function} + "(" + std::to_string(table.id) + ") THEN 1";
-  for (const Column& column : table.columns) out.append(" WHEN 0 THEN ").append(quote_name(column.name));
-  return out.append(" WHEN ").append(internal::live_function).append("() = 1 THEN ");
-}
-
-/// A stored row may fail such a CHECK by now, and paging it in would skip it.
-std::string with_guarded_checks(sqlite3* db, const Schema& schema, const Table& stored, std::string create) {
-  const ParsedStatement s = parse_statement(create);
-  VolatileCalls calls{db, schema, s};
-  Edits edits{create};
-  for (const TableDescriptor table = TableDescriptor::decode(s, element_list(s)); const auto& check : table.checks) {
-    const TokenSpan whole{check.condition.first - 1, check.condition.last + 1};
-    if (!check.has_exceptions && !calls_routine(s.cut(whole)) && !calls.in(whole)) continue;
-    edits.insert(s.tokens[whole.first].end(), check.has_exceptions ? guard_of_exceptions(stored) : std::string{check_guard});
-    edits.insert(s.tokens[whole.last - 1].offset, std::string{check_guard_end});
-  }
-  return edits.apply();
-}
-
-/// The text to run. That of a rule asks whether the statement skips it.
-std::string with_rule_guard(const Trigger& trigger) {
-  std::string sql = runnable_sql(trigger);
-  if (trigger.identity.kind != ObjectKind::rule) return sql;
-  const ParsedStatement s = parse_statement(sql);
-  const TriggerHead head = parse_trigger(s);
-  const std::string guard = fmt::format("{}({})", fires_rules_function, quote_text(trigger.table));
-  Edits edits{sql};
-  if (head.when.empty()) {
-    edits.insert(s.tokens[head.begin].offset, "WHEN " + guard + " ");
-  } else {
-    edits.insert(s.tokens[head.when.first].offset, guard + " AND (");
-    edits.insert(s.tokens[head.when.last - 1].end(), ")");
-  }
-  return edits.apply();
+/// The trigger to run. A rule asks whether the statement skips it.
+StatementPtr with_rule_guard(const Trigger& trigger) {
+  StatementPtr s = parse_owned(runnable_sql(trigger));
+  if (trigger.identity.kind != ObjectKind::rule || s->tree().root() == nullptr) return s;
+  Replacements changes{*s};
+  add_trigger_condition(*s, build::call(unquote(fires_rules_function), {build::text(trigger.table)}), changes);
+  return changes.statement();
 }
 
 }  // namespace
@@ -231,8 +203,8 @@ Result<void> StageSet::create_triggers(const std::string& table_or_view, std::ve
     if (descriptor_of(*trigger).is_around_view || !fires_in(descriptor_of(*trigger).marks.state, false)) continue;
     if ((programs_.runs(*trigger) || programs_.has_bodies(table_or_view)) && schema_->find_object(table_or_view) == nullptr)
       continue;
-    const std::string sql = with_volatile_marks(db_, *schema_, with_typed_body(with_rule_guard(*trigger), *schema_));
-    const ParsedStatement s = parse_statement(sql);
+    const StatementPtr marked = with_volatile_marks(db_, *schema_, *with_typed_body(*with_rule_guard(*trigger), *schema_));
+    const ParsedStatement& s = *marked;
     VolatileCalls calls{db_, *schema_, s};
     const RewrittenTrigger rewritten = rewrite_trigger(s, *schema_, [&](const DmlHead& one) {
       LoadedOnce once = calls.loaded_once(one);

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "sql/parse/edits.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/rewrite/rewriter.hpp"

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "sql/bind/relation_names.hpp"
+#include "sql/rewrite/stage_trigger.hpp"
 #include "sql/row/function_library.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
@@ -151,7 +152,7 @@ Result<void> TemporaryTriggers::fit(const std::shared_ptr<const Schema>& schema)
   return is_there ? run_with_library(db_, drops) : Result<void>{};
 }
 
-void TemporaryTriggers::replace_names(const ParsedStatement& s, Edits& edits) const {
+void TemporaryTriggers::replace_names(const ParsedStatement& s, Replacements& changes) const {
   if (!any() || s.head.kind != StatementKind::select) return;
   for (const RelationName& one : relation_names(s)) {
     const size_t i = one.token;
@@ -160,7 +161,7 @@ void TemporaryTriggers::replace_names(const ParsedStatement& s, Edits& edits) co
     const bool in_temp = same_name(one.schema, "temp");
     if (name == "sqlite_temp_schema" || name == "sqlite_temp_master" ||
         (in_temp && (name == "sqlite_schema" || name == "sqlite_master")))
-      edits.replace(s.tokens[i].offset, s.tokens[i].end(), quote_name(schema_table));
+      changes.rename(i, schema_table);
   }
 }
 

@@ -13,6 +13,7 @@
 #include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/rewrite/rewriter.hpp"
+#include "sql/tree/replacements.hpp"
 
 struct sqlite3;
 
@@ -48,7 +49,7 @@ class TemporaryTriggers {
   const std::vector<std::string>& temporary_hosts() const { return temporary_hosts_; }
 
   /// While there are any, sqlite_temp_schema becomes `schema_table`.
-  void replace_names(const ParsedStatement& s, Edits& edits) const;
+  void replace_names(const ParsedStatement& s, Replacements& changes) const;
   std::string schema_query() const;
 
  private:

@@ -1,16 +1,16 @@
 #include "sql/write/trigger_body.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <map>
 
 #include "sql/bind/sources.hpp"
-#include "sql/parse/syntax_tree.hpp"
+#include "sql/parse/node_search.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/tree/pattern.hpp"
+#include "sql/tree/replacements.hpp"
 #include "sql/write/routines.hpp"
 
 namespace ddb::sql {
@@ -24,25 +24,29 @@ bool replaces_change(const Trigger& trigger, const ParsedStatement& s, const Tri
 }
 
 /// A parameter that compares as the column does. `converts`: the row has not been written yet, so its values lack their affinities.
-std::string field_text(size_t number, const Column* column, bool converts) {
-  std::string text = fmt::format("?{}", number);
-  if (column == nullptr) return text;
+Subtree field_value(size_t number, const Column* column, bool converts) {
+  Subtree value = build::parameter(number);
+  if (column == nullptr) return value;
   const char* const type = column->affinity == Affinity::text ? "TEXT" : column->affinity == Affinity::real ? "REAL" : "NUMERIC";
   if (converts && column->affinity != Affinity::blob)
-    text = fmt::format("iif(CAST({0} AS {1}) = {0}, CAST({0} AS {1}), {0})", text, type);
-  return column->collation == Collation::binary ? text : fmt::format("({} COLLATE {})", text, collation_name(column->collation));
+    value = build::fill<"iif(_1 = _2, _1, _2)">(build::cast(value, type), value);
+  return column->collation == Collation::binary ? value : build::collate(value, collation_name(column->collation));
 }
 
-/// RAISE(kind[, message]) at this token.
-void replace_raise(const ParsedStatement& s, size_t i, Edits& edits) {
-  const Raise kind = s.is(i + 2, "IGNORE")     ? Raise::ignore
-                     : s.is(i + 2, "FAIL")     ? Raise::fail
-                     : s.is(i + 2, "ROLLBACK") ? Raise::rollback
-                                               : Raise::abort;
-  edits.replace(s.tokens[i].offset, s.tokens[i + 2].end(),
-                fmt::format("{}({}", internal::raise_function, static_cast<int>(kind)));
-  if (kind != Raise::ignore && s.is_identifier(i + 4) && s.symbol(i + 5, ")"))
-    edits.replace(s.tokens[i + 4].offset, s.tokens[i + 4].end(), quote_text(s.name(i + 4)));
+/// RAISE(kind[, message]) becomes a call, to which a name as the message is a text.
+void replace_raise(const ParsedStatement& s, const SyntaxNode& raise, Replacements& changes) {
+  const size_t word = raise.token + 2;
+  const Raise kind = s.is(word, "IGNORE")     ? Raise::ignore
+                     : s.is(word, "FAIL")     ? Raise::fail
+                     : s.is(word, "ROLLBACK") ? Raise::rollback
+                                              : Raise::abort;
+  if (!raise.children.empty() && s.is_identifier(raise[0].span.first) && raise[0].span.last == raise[0].span.first + 1)
+    changes.replace(raise[0], build::text(s.name(raise[0].token)));
+  changes.wrap(raise, [kind](const Subtree& own) {
+    build::Subtrees arguments = own.children();
+    arguments.insert(arguments.begin(), build::integer(std::to_underlying(kind)));
+    return build::call(unquote(internal::raise_function), std::move(arguments));
+  });
 }
 
 /// Returns the SELECT of a step that holds the RETURNING of the change before it; nullptr: it is another step.
@@ -54,15 +58,14 @@ const SyntaxNode* returning_select(const ParsedStatement& s, TokenSpan step) {
   return nullptr;
 }
 
-/// Makes that SELECT's list a clause of the change, where SQLite knows no alias. Returns the end of the list.
-size_t join_returning(const ParsedStatement& s, const SyntaxNode& select, const std::string& table, Edits& edits) {
-  const TokenSpan list = select[0].span;
+/// Takes that SELECT's label from the columns of its list, because RETURNING knows no alias.
+void name_by_table(const ParsedStatement& s, const SyntaxNode& select, const std::string& table, Replacements& changes) {
   const std::string label = s.name(select.child(NodeKind::from)->span.last - 1);
-  edits.replace(s.tokens[select.span.first - 1].offset, s.tokens[select.span.first].end(), " RETURNING ");
-  for (const SyntaxNode& node : s.tree().nodes())
-    if (const size_t at = qualifier_of(node); at >= list.first && at < list.last && same_name(s.name(at), label))
-      edits.replace(s.tokens[at].offset, s.tokens[at + 1].end(), node.is(NodeKind::star) ? "" : quote_name(table).append("."));
-  return list.last;
+  for (const SyntaxNode* const node : nodes_within(s, select[0].span)) {
+    const size_t at = qualifier_of(*node);
+    if (at == SyntaxNode::no_token || !same_name(s.name(at), label)) continue;
+    node->is(NodeKind::star) ? changes.replace(*node, build::star()) : changes.rename(at, table);
+  }
 }
 
 }  // namespace
@@ -73,41 +76,49 @@ TriggerBody::TriggerBody(const Trigger& trigger, const Schema& schema, const std
   const TriggerHead head = parse_trigger(s);
   is_rule = sql::is_rule(trigger), is_before = !head.is_after, replaces = replaces_change(trigger, s, head);
   const Table* const table = schema.find_table(trigger.table);
-  Edits edits{s.text};
-  const auto qualify = [&](size_t name) {
-    if (is_hidden(s.name(name))) edits.insert(s.tokens[name].offset, "main.");
-  };
-  for (const SourceName& source : sources_of(s))
-    if (source.schema == source.name) qualify(source.name);
-  for (const SyntaxNode& node : s.tree().nodes())
-    if (node.is(NodeKind::call) && s.is(node.token, "RAISE")) replace_raise(s, node.token, edits);
-  const auto step_of = [&](TokenSpan span, const Head& statement) {
-    Step step{.kind = statement.kind, .verb = {}, .rest = {}, .fields = {}};
-    if (step.kind == StatementKind::insert || step.kind == StatementKind::update) {
-      const size_t behind = span.first + (s.is(span.first + 1, "OR") ? 3 : 1);
-      step.verb = s.cut({std::exchange(span.first, behind), behind});
-      qualify(statement.dml.target.first);
-    }
+  if (s.tree().root() == nullptr) {  // SQLite will refuse it, which is better than to skip it
+    steps.push_back({.verb = {}, .rest = failing_query("the trigger is nested too deeply"), .fields = {}});
+    return;
+  }
+  Replacements changes{s};
+  for (const SyntaxNode& node : s.tree().nodes()) {
+    const bool names_relation = (node.is_relation() && node.common_table == nullptr) || node.is(NodeKind::target);
+    if (names_relation && node.token == node.span.first && is_hidden(s.name(node.token))) changes.qualify(node, "main");
+    if (node.is(NodeKind::call) && s.is(node.token, "RAISE")) replace_raise(s, node, changes);
+  }
+  const auto take_fields = [&](TokenSpan span, Step& step) {
     for (const RowReference& field : row_references(s, span)) {
+      const SyntaxNode& node = *s.tree().at(field.token);
+      if (!node.is(NodeKind::column)) continue;
       step.fields.push_back({field.is_new, field.column});
       const Column* const column = table == nullptr ? nullptr : table->find_column(field.column);
-      edits.replace(field.begin, field.end, field_text(step.fields.size(), column, field.is_new && is_before));
+      changes.replace(node, field_value(step.fields.size(), column, field.is_new && is_before));
     }
-    step.rest = edits.apply(s.tokens[span.first].offset, s.tokens[span.last - 1].end());
-    return step;
   };
-  if (!head.when.empty()) {
-    condition = step_of(head.when, {});
-    condition->kind = StatementKind::select;
-    condition->rest.insert(0, "SELECT 1 WHERE ");
-  }
-  for (size_t i = 0; i < head.body.size(); ++i) {
-    TokenSpan span = head.body[i];
-    if (sets_new_values(s, span)) continue;
-    const Head statement = parse_head(s, span);
-    const SyntaxNode* const returned = replaces && i + 1 < head.body.size() ? returning_select(s, head.body[i + 1]) : nullptr;
-    if (returned != nullptr) span.last = join_returning(s, *returned, statement.dml.table, edits), ++i;
-    steps.emplace_back(step_of(span, statement)).returns = returned != nullptr;
+  const std::span<const SyntaxNode* const> parts = s.tree().root()->children;
+  for (size_t i = 0; i < parts.size(); ++i) {
+    const SyntaxNode& part = *parts[i];
+    if (sets_new_values(s, part.span)) continue;
+    Step& step = part.is_expression() ? condition.emplace() : steps.emplace_back();
+    take_fields(part.span, step);
+    if (part.is_expression()) {
+      step.rest = print(build::fill<"SELECT 1 WHERE _1">(changes.of(part)));
+      continue;
+    }
+    const Head statement = parse_head(s, part.span);
+    step.kind = statement.kind;
+    if (step.kind == StatementKind::insert || step.kind == StatementKind::update) {
+      const TokenSpan verb{part.span.first, part.span.first + (s.is(part.span.first + 1, "OR") ? 3 : 1)};
+      step.verb = s.cut(verb);
+      changes.splice(part, verb);
+    }
+    if (const SyntaxNode* const returned = replaces && i + 1 < parts.size() ? returning_select(s, parts[i + 1]->span) : nullptr) {
+      name_by_table(s, *returned, statement.dml.table, changes);
+      take_fields((*returned)[0].span, step);
+      changes.add_clause(part, part.span.last, changes.of((*returned)[0]));
+      step.returns = true, ++i;
+    }
+    step.rest = print(changes.of(part));
   }
 }
 

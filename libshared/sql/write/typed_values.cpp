@@ -1,7 +1,6 @@
 #include "sql/write/typed_values.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <sqlite3.h>
 
 #include <algorithm>
@@ -9,7 +8,7 @@
 
 #include "base/assert.hpp"
 #include "sql/bind/sources.hpp"
-#include "sql/parse/assignments.hpp"
+#include "sql/parse/change_clauses.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/row/sqlite_values.hpp"
@@ -17,32 +16,39 @@
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/typed_table.hpp"
+#include "sql/tree/pattern.hpp"
+#include "sql/tree/replacements.hpp"
 
 namespace ddb::sql {
 
 namespace {
 
-/// The texts around a value. Both are empty if its column converts nothing.
-struct TypedCall {
-  TypedCall(const Table& table, const Column* column) {
-    if (column == nullptr || !conversion_for(table, *column, nullptr)) return;
-    before = fmt::format(" {}(", typed_function);
-    after = fmt::format(", {}, {})", quote_text(type_of_column(table, *column)), quote_text(column->name));
-  }
-  std::string before, after;
-};
+/// The arguments of pg_typed() behind the value; none if the column converts nothing.
+using TypedCall = std::vector<std::string>;
 
-/// Adds the conversions of one change to `edits`. It leaves malformed parts for SQLite to refuse.
+TypedCall typed_call(const Table& table, const Column* column) {
+  if (column == nullptr || !conversion_for(table, *column, nullptr)) return {};
+  return {std::string{type_of_column(table, *column)}, column->name};
+}
+
+Subtree converted(const Subtree& value, const TypedCall& call) {
+  return call.empty() ? value : build::call(typed_function, {value, build::text(call[0]), build::text(call[1])});
+}
+
+/// Adds the conversions of one change. It leaves malformed parts for SQLite to refuse.
 class ValueWrapper {
  public:
-  ValueWrapper(const ParsedStatement& s, const Table& table, Edits& edits) : s_{s}, table_{table}, edits_{edits} {}
+  ValueWrapper(const ParsedStatement& s, const Table& table, Replacements& changes) : s_{s}, table_{table}, changes_{changes} {}
 
-  void wrap(const DmlHead& change) {
-    if (!change.source.empty() && !change.default_values) wrap_source(change);
-    for (const TokenSpan list : set_lists(s_, change)) {
-      for (const SetTerm& term : set_terms(s_, list)) {
-        if (!term.query.empty()) wrap_query({term.query.first + 1, term.query.last - 1}, calls_for(term.columns));
-        else if (change.upsert.empty() || !takes_proposed(term)) wrap_row(term.parts, calls_for(term.columns));
+  void wrap(const DmlHead& head) {
+    if (!is_typed(table_) || !ChangeClauses::fits(s_, head)) return;
+    const ChangeClauses clauses{s_, head};
+    if (clauses.source != nullptr) wrap_source(head, clauses);
+    for (const SyntaxNodes& list : clauses.assignment_lists()) {
+      for (const SyntaxNode* const assignment : list) {
+        const AssignmentParts term{s_, *assignment};
+        if (term.query != nullptr) wrap_query((*term.query)[0], calls_for(term.columns));
+        else if (clauses.upserts.empty() || !takes_proposed(term)) wrap_row(term.parts, calls_for(term.columns));
       }
     }
   }
@@ -52,92 +58,67 @@ class ValueWrapper {
 
   Calls calls_for(const std::vector<std::string>& columns) const {
     Calls calls;
-    for (const std::string& name : columns) calls.emplace_back(table_, table_.find_column(name));
+    for (const std::string& name : columns) calls.push_back(typed_call(table_, table_.find_column(name)));
     return calls;
   }
 
   /// `a = excluded.a` is converted already, and upserts of that form need fewer requests.
-  bool takes_proposed(const SetTerm& term) const {
-    const size_t at = term.value.first;
-    return term.value.last == at + 3 && s_.is(at, "excluded") && s_.symbol(at + 1, ".") &&
-           same_name(s_.name(at + 2), term.columns.front());
+  bool takes_proposed(const AssignmentParts& term) const {
+    const SyntaxNode& value = term.value;
+    return value.is(NodeKind::column) && value.token == value.span.first + 2 && s_.is(value.span.first, "excluded") &&
+           same_name(s_.name(value.token), term.columns.front());
   }
 
-  void wrap_source(const DmlHead& insert) {
-    Calls calls = calls_for(insert.column_names);
+  void wrap_source(const DmlHead& head, const ChangeClauses& clauses) {
+    Calls calls = calls_for(head.column_names);
     for (const Column& column : table_.columns)
-      if (!insert.has_columns && column.generated == Generated::no) calls.emplace_back(table_, &column);
-    if (insert.rows.empty() || insert.rows.back().last + 1 != insert.source.last) return wrap_query(insert.source, calls);
-    for (const TokenSpan row : insert.rows) wrap_row(split_row(s_, row), calls);
+      if (!head.has_columns && column.generated == Generated::no) calls.push_back(typed_call(table_, &column));
+    if (clauses.values() == nullptr) return wrap_query(*clauses.source, calls);
+    for (const SyntaxNode* const row : clauses.values()->children) wrap_row(row->children, calls);
   }
 
-  void wrap_row(const std::vector<TokenSpan>& values, const Calls& calls) {
+  void wrap_row(const SyntaxNodes& values, const Calls& calls) {
     for (size_t i = 0; i < std::min(values.size(), calls.size()); ++i)
-      if (!calls[i].before.empty() && !equal_nocase(s_.cut(values[i]), "NULL"))
-        enclose(values[i], calls[i].before, calls[i].after);
+      if (!calls[i].empty() && !equal_nocase(s_.cut(values[i]->span), "NULL"))
+        changes_.replace(*values[i], converted({s_, *values[i]}, calls[i]));
   }
 
-  void wrap_query(TokenSpan query, const Calls& calls) {
-    std::vector<std::string> names, values;
-    for (const TypedCall& call : calls) {
-      names.push_back(fmt::format("\"${}\"", names.size()));
-      values.push_back(call.before + names.back() + call.after);
-    }
-    if (names == values) return;
-    enclose(query, fmt::format(R"( SELECT {} FROM (WITH "$untyped"({}) AS ()", fmt::join(values, ","), fmt::join(names, ", ")),
-            R"() SELECT * FROM "$untyped") WHERE true )");
-  }
-
-  void enclose(TokenSpan span, const std::string& before, const std::string& after) {
-    if (span.empty()) return;
-    edits_.insert(s_.tokens[span.first].offset, before);
-    edits_.insert(s_.tokens[span.last - 1].end(), after);
+  void wrap_query(const SyntaxNode& query, const Calls& calls) {
+    if (std::ranges::all_of(calls, &TypedCall::empty)) return;
+    const std::vector<std::string> names = build::numbered_names(calls.size());
+    build::Subtrees values = build::columns(names);
+    for (size_t i = 0; i < calls.size(); ++i) values[i] = converted(values[i], calls[i]);
+    // Without a WHERE, the ON of an upsert would belong to the FROM.
+    changes_.replace(query, build::fill<"SELECT _1 FROM _2 WHERE 1">(
+                                values, build::subquery(build::renamed_columns("$untyped", names, {s_, query}))));
   }
 
   const ParsedStatement& s_;
   const Table& table_;
-  Edits& edits_;
+  Replacements& changes_;
 };
 
 }  // namespace
 
 std::string typed_value(const Table& table, const Column& column, const std::string& value) {
-  const TypedCall call{table, is_typed(table) ? &column : nullptr};
-  return call.before + value + call.after;
+  const TypedCall call = typed_call(table, is_typed(table) ? &column : nullptr);
+  return call.empty() ? value : fmt::format(" {}({}, {}, {})", typed_function, value, quote_text(call[0]), quote_text(call[1]));
 }
 
-std::optional<std::string> with_typed_values(const ParsedStatement& s, const DmlHead& change, const Table& table) {
-  Edits edits{s.text};
-  if (is_typed(table)) ValueWrapper{s, table, edits}.wrap(change);
-  return edits.empty() ? std::nullopt : std::optional{edits.apply()};
+StatementPtr with_typed_values(const ParsedStatement& s, const DmlHead& change, const Table& table) {
+  Replacements changes{s};
+  ValueWrapper{s, table, changes}.wrap(change);
+  return changes.empty() ? nullptr : changes.statement();
 }
 
-std::string with_typed_body(const std::string& trigger, const Schema& schema) {
-  const ParsedStatement s = parse_statement(trigger);
-  Edits edits{s.text};
-  for (const TokenSpan statement : parse_trigger(s).body) {
-    const DmlHead change = parse_head(s, statement).dml;
-    const Table* const table = change.target.empty() ? nullptr : schema.find_table(change.table);
-    if (table != nullptr && is_typed(*table)) ValueWrapper{s, *table, edits}.wrap(change);
+StatementPtr with_typed_body(const ParsedStatement& trigger, const Schema& schema) {
+  Replacements changes{trigger};
+  for (const TokenSpan statement : parse_trigger(trigger).body) {
+    const DmlHead change = parse_head(trigger, statement).dml;
+    if (const Table* const table = change.target.empty() ? nullptr : schema.find_table(change.table))
+      ValueWrapper{trigger, *table, changes}.wrap(change);
   }
-  return edits.apply();
-}
-
-std::string with_converted_defaults(const Table& table, std::string create) {
-  if (!is_typed(table)) return create;
-  const ParsedStatement s = parse_statement(create);
-  Edits edits{s.text};
-  const TableDescriptor declared = TableDescriptor::decode(create);
-  for (const Column& column : table.columns) {
-    if (!s.is(1, "TABLE") || column.default_sql.empty() || column.id == table.rowid_alias) continue;
-    const TokenSpan span = declared.column(column.name).default_value;
-    if (span.empty()) continue;
-    const bool is_text = s.is_identifier(span.first) &&  // but in parentheses it would be a column
-                         !s.is_any(span.first, {"NULL", "TRUE", "FALSE", "CURRENT_TIMESTAMP", "CURRENT_DATE", "CURRENT_TIME"});
-    const std::string value = is_text ? quote_text(s.name(span.first)) : std::string{s.cut(span)};
-    edits.replace(s.tokens[span.first].offset, s.tokens[span.last - 1].end(), "(" + typed_value(table, column, value) + ")");
-  }
-  return edits.apply();
+  return changes.statement();
 }
 
 bool reads_untyped(const ParsedStatement& s, const Schema& schema) {

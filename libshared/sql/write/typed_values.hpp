@@ -7,12 +7,11 @@
 #pragma once
 
 #include <map>
-#include <optional>
 #include <string>
 #include <utility>
 
-#include "sql/parse/head.hpp"
 #include "sql/row/column_types.hpp"
+#include "sql/tree/statement_writer.hpp"
 
 struct sqlite3;
 struct sqlite3_context;
@@ -24,12 +23,10 @@ constexpr std::string_view typed_function = "pg_typed";
 
 /// The expression with the column's conversion, if its table is typed.
 std::string typed_value(const Table& table, const Column& column, const std::string& value);
-/// An INSERT or UPDATE of `table` that converts its values; nullopt: it has none to convert. Parameters keep their order.
-std::optional<std::string> with_typed_values(const ParsedStatement& s, const DmlHead& change, const Table& table);
+/// An INSERT or UPDATE of `table` that converts its values; nullptr: it has none to convert. Parameters keep their order.
+StatementPtr with_typed_values(const ParsedStatement& s, const DmlHead& change, const Table& table);
 /// The same for each statement of a CREATE TRIGGER.
-std::string with_typed_body(const std::string& trigger, const Schema& schema);
-/// The same for the DEFAULTs in the CREATE TABLE of a stage. Other statements stay as they are.
-std::string with_converted_defaults(const Table& table, std::string create);
+StatementPtr with_typed_body(const ParsedStatement& trigger, const Schema& schema);
 /// Whether a statement may read a stored table that is not typed, also through views.
 bool reads_untyped(const ParsedStatement& s, const Schema& schema);
 

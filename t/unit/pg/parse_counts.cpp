@@ -7,23 +7,34 @@
 #include <array>
 #include <fstream>
 #include <sstream>
+#include <utility>
 
 #include "unit/pg/talk.hpp"
+#include "unit/sql/tree/judged_trees.hpp"
 #include "unit/support/setting.hpp"
 
 namespace ddb::pg::parse_count_tests {
 
 constexpr const char* ceilings_path = "t/unit/pg/parse_counts.txt";
-constexpr std::array count_names{"runs of PostgreSQL's parser", "runs of the lexer", "syntax trees", "prepares"};
+constexpr std::array count_names{"runs of PostgreSQL's parser", "runs of the lexer", "syntax trees", "prepares",
+                                 "runs of the lexer for a simple Query"};
 using Counts = std::array<uint64_t, count_names.size()>;
 
-/// Runs the statement with two values for {}, and counts the second: the first also reads the schema.
+/// Runs the statement with several values for {}. The first ones are not counted, because they also read the schema.
 Counts counts_of(Talk& talk, const std::string& statement) {
-  REQUIRE(does(talk, fmt::format(fmt::runtime(statement), 1)));
+  const auto with = [&](int number) { return fmt::format(fmt::runtime(statement), number); };
+  const auto by_parse = [&](int number) {
+    const std::string said =
+        "\n" + talk.ask(parse("", with(number)) + bound("", "") + describe('P', "") + execute("") + sync_point());
+    REQUIRE_MESSAGE(!said.contains("\nE "), said);
+  };
+  by_parse(1);
+  REQUIRE(does(talk, with(2)));
   sql::parse_counts = {};
-  REQUIRE(does(talk, fmt::format(fmt::runtime(statement), 2)));
-  const auto [grammar_runs, lexer_runs, syntax_trees, prepares] = sql::parse_counts;
-  return {grammar_runs, lexer_runs, syntax_trees, prepares};
+  by_parse(3);
+  const auto [grammar_runs, lexer_runs, syntax_trees, prepares] = std::exchange(sql::parse_counts, {});
+  REQUIRE(does(talk, with(4)));
+  return {grammar_runs, lexer_runs, syntax_trees, prepares, sql::parse_counts.lexer_runs};
 }
 
 TEST_CASE("parse counts: no statement is parsed more often than its ceiling") {

@@ -59,14 +59,14 @@ TEST_CASE("stand-ins: a retired one is used again, and dropped before a text can
     REQUIRE(stand_ins.drop_named(db));
     return Query::prepare(db.get(), "SELECT " + column + " FROM \"T$W\"").has_value();
   };
-  CHECK(stand_ins.add(db, "t$w", "t") == "\"a\", \"b\"");
+  CHECK(stand_ins.add(db, "t$w", "t") == std::vector<std::string>{"a", "b"});
   CHECK(finds("a"));
   stand_ins.retire();
-  CHECK(stand_ins.add(db, "t$w", "t") == "\"a\", \"b\"");
+  CHECK(stand_ins.add(db, "t$w", "t") == std::vector<std::string>{"a", "b"});
   CHECK(finds("a"));
 
   stand_ins.retire();
-  CHECK(stand_ins.add(db, "t$w", "u") == "\"c\"");
+  CHECK(stand_ins.add(db, "t$w", "u") == std::vector<std::string>{"c"});
   CHECK(finds("c"));
   CHECK_FALSE(finds("a"));
 

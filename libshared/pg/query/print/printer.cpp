@@ -21,15 +21,12 @@ namespace ddb::pg::queries {
 
 namespace {
 
-using sql::Precedence;
+using sql::NodeKind, sql::Precedence, sql::TokenKind;
 
 bool is_word(std::string_view name) {
   const auto is_letter = [](char c) { return (sql::lower(c) >= 'a' && sql::lower(c) <= 'z') || sql::is_digit(c) || c == '_'; };
   return !name.empty() && !sql::is_digit(name.front()) && std::ranges::all_of(name, is_letter);
 }
-
-/// Of functions and collations, which may be keywords, as replace() is.
-std::string routine_name(std::string_view name) { return is_word(name) ? std::string{name} : sql::quote_name(name); }
 
 /// The word for an enumerator, among those for all.
 std::string_view word_for(auto enumerator, std::initializer_list<std::string_view> words) {
@@ -82,36 +79,100 @@ struct Outermost {
   const Select& select;
 };
 
+/// Writes the text, and with it the nodes that SQLite's grammar gives that text (sql/parse/syntax_tree.hpp).
 class Printer {
  public:
-  explicit Printer(const Slots* slots = nullptr) : slots_{slots} {}
+  explicit Printer(const Slots* slots = nullptr, bool makes_tree = false) : slots_{slots}, writer_{makes_tree} {}
 
   Printed of(const auto&... parts) {
     put(parts...);
+    sql::StatementWriter written = std::exchange(writer_, sql::StatementWriter{false});
+    if (written.has_tree()) out_.statement = std::move(written).statement(), out_.sql = out_.statement->text;
+    else out_.sql = std::move(written).text();
     return std::exchange(out_, {});
   }
 
   Printed of_list(std::span<const Value> items) { return list("", items), of(); }
 
   PrintedPart part(const Select& select, size_t place) {
-    head(select, place);
+    put(place > 0 ? ", " : select.recursive ? "WITH RECURSIVE " : "WITH ");
+    head(select.with[place]);
     return {.head = of().sql, .body = of(*select.with[place].query).sql};
   }
 
  private:
+  using Start = sql::StatementWriter::Start;
+  static constexpr size_t no_token = sql::SyntaxNode::no_token;
+
   void put(const auto&... parts) { (add(parts), ...); }
-  void add(std::string_view text) { out_.sql += text; }
   void add(const Value& value) { add(Tight{value, Precedence::none}); }
   void add(const Select& select) { query(select, true); }
   void add(Outermost statement) { query(statement.select, false); }
+
+  /// Takes the printer's own keywords and symbols. Only parentheses and commas need no space around them.
+  void add(std::string_view words) {
+    while (!words.empty()) {
+      const std::string_view word = words.substr(0, std::max<size_t>(words.find_first_of(" (),"), 1));
+      if (word == " ") writer_.gap(word);
+      else writer_.token(word.front() >= 'A' && word.front() <= 'Z' ? TokenKind::word : TokenKind::symbol, word);
+      words.remove_prefix(word.size());
+    }
+  }
+
+  /// These return the token.
+  size_t name(std::string_view unquoted) {
+    const std::string text = sql_name(unquoted);
+    return writer_.token(text.front() == '`' ? TokenKind::quoted : TokenKind::word, text);
+  }
+  /// Of functions and collations, which may be keywords, as replace() is.
+  size_t routine_name(std::string_view unquoted) {
+    return is_word(unquoted) ? writer_.token(TokenKind::word, unquoted)
+                             : writer_.token(TokenKind::quoted, sql::quote_name(unquoted));
+  }
+  size_t operator_name(Operator symbol) {
+    const size_t first = writer_.open().token;
+    put(name_of(symbol));
+    return name_of(symbol).starts_with("NOT ") ? first + 1 : first;
+  }
+
+  void close(Start start, NodeKind kind, size_t token = no_token, Precedence level = Precedence::atom) {
+    writer_.close(start, {.kind = kind, .loosest = level, .token = token});
+  }
+  /// Makes one node of the parts.
+  void node(NodeKind kind, const auto&... parts) {
+    const Start start = writer_.open();
+    put(parts...), close(start, kind);
+  }
+  void literal(TokenKind kind, std::string_view text) {
+    const Start start = writer_.open();
+    close(start, NodeKind::literal, writer_.token(kind, text));
+  }
 
   /// Prints nothing, not even `before`, of an empty list.
   void list(std::string_view before, const auto& items) {
     for (const auto& item : items) put(std::exchange(before, ", "), item);
   }
-  void names(const auto& all) { list("(", all | std::views::transform(sql_name)), put(")"); }
-  void clause(std::string_view before, const std::optional<Value>& value) {
-    if (value && filled(*value) != nullptr) put(before, *value);
+  /// The same for a list that is a node.
+  void list(std::string_view before, NodeKind kind, const auto& items) {
+    if (items.empty()) return;
+    put(before);
+    const Start start = writer_.open();
+    list("", items), close(start, kind);
+  }
+  void names(const auto& all) {
+    if (all.empty()) writer_.opaque({});  // SQLite refuses that
+    put("(");
+    const Start start = writer_.open();
+    for (std::string_view comma; const std::string& one : all) {
+      put(std::exchange(comma, ", "));
+      const Start own = writer_.open();
+      close(own, NodeKind::name, name(one));
+    }
+    close(start, NodeKind::names), put(")");
+  }
+  bool is_printed(const std::optional<Value>& value) const { return value && filled(*value) != nullptr; }
+  void clause(std::string_view before, NodeKind kind, const std::optional<Value>& value) {
+    if (is_printed(value)) put(before), node(kind, *value);
   }
 
   // Expressions.
@@ -124,41 +185,40 @@ class Printer {
 
   void add(Tight operand) {
     const Value* const value = filled(operand.value);
-    if (value == nullptr) put("1");
-    else if (precedence_of(*value) < operand.least) put("(", *value, ")");
+    if (value == nullptr) literal(TokenKind::integer, "1");
+    else if (precedence_of(*value) < operand.least) node(NodeKind::parentheses, "(", *value, ")");
     else expression(*value);
   }
 
   void expression(const Value& value) {
     const Operands& operands = value.operands;
+    const Start start = writer_.open();
     switch (value.op) {
-      case Op::null: return put("NULL");
-      case Op::number:
+      case Op::null: return literal(TokenKind::word, "NULL");
+      case Op::number: return number(value.literal);
       case Op::stored:
         for (const Value& piece : operands) put(Tight{piece});
-        return put(value.literal);
-      case Op::text: return put(sql::quote_text(value.literal));
-      case Op::blob: return put("x'", value.literal, "'");
-      case Op::parameter:
-        out_.parameters = std::max(out_.parameters, static_cast<size_t>(value.number));
-        return put("?", std::to_string(value.number));
-      case Op::items: out_.parameters = std::max(out_.parameters, static_cast<size_t>(value.number)); return put(value.literal);
-      case Op::column: return qualifier(value), put(sql_name(value.name));
+        return writer_.opaque(value.literal);
+      case Op::text: return literal(TokenKind::string, sql::quote_text(value.literal));
+      case Op::blob: return literal(TokenKind::blob, "x'" + value.literal + "'");
+      case Op::parameter: return note_parameter(value), literal(TokenKind::parameter, "?" + std::to_string(value.number));
+      case Op::items: return note_parameter(value), writer_.opaque(value.literal);
+      case Op::column: return qualifier(value), close(start, NodeKind::column, name(value.name));
       case Op::star: return qualifier(value), put("*");
-      case Op::keyword: return put(value.name);
+      // The other keywords are those of RAISE(), which are no expressions.
+      case Op::keyword:
+        return value.name.starts_with("CURRENT_") ? literal(TokenKind::word, value.name) : writer_.opaque(value.name);
       case Op::call: return function(value);
-      case Op::prefix:
-        if (value.symbol == Operator::logical_not) return put("NOT ", Tight{operands[0], Precedence::nots});
-        return put(name_of(value.symbol), Tight{operands[0]});
-      case Op::infix: return operation(value);
-      case Op::between: return put(compared(operands[0]), " BETWEEN ", compared(operands[1]), " AND ", compared(operands[2]));
+      case Op::prefix: return prefix(value, value.symbol == Operator::logical_not ? " " : "");
+      case Op::infix: return precedence_of(value) <= Precedence::ands ? connective(value) : operation(value);
+      case Op::between: return between(operands);
       case Op::in: return membership(value);
-      case Op::tuple: return list("(", operands), put(")");
-      case Op::cases: return cases(value);
-      case Op::affinity: return put("CAST(", operands[0], " AS ", value.name, ")");
-      case Op::collate: return put(Tight{operands[0], Precedence::collation}, " COLLATE ", routine_name(value.name));
-      case Op::scalar: return put("(", *value.query, ")");
-      case Op::exists: return put("EXISTS (", *value.query, ")");
+      case Op::tuple: return row(operands, operands.size() == 1 ? NodeKind::parentheses : NodeKind::row);
+      case Op::cases: return cases(value), close(start, NodeKind::cases);
+      case Op::affinity: return put("CAST(", operands[0], " AS "), type_name(value.name), put(")"), close(start, NodeKind::cast);
+      case Op::collate: return collation(value);
+      case Op::scalar: return subquery(*value.query);
+      case Op::exists: return put("EXISTS "), subquery(*value.query), close(start, NodeKind::exists);
       case Op::parentheses: return value.is_optional() ? put(Tight{operands[0]}) : parentheses(operands[0]);
       default: stop(SqlState::internal_error, "an expression has no form in SQLite's dialect", value.offset);
     }
@@ -166,58 +226,139 @@ class Printer {
 
   static Tight compared(const Value& value) { return {value, Precedence::bits}; }
 
+  void note_parameter(const Value& value) { out_.parameters = std::max(out_.parameters, static_cast<size_t>(value.number)); }
+  void type_name(std::string_view type) { is_word(type) ? void(writer_.token(TokenKind::word, type)) : writer_.opaque(type); }
+  void subquery(const Select& select) { node(NodeKind::subquery, "(", select, ")"); }
+
+  void number(std::string_view text) {
+    const Start start = writer_.open();
+    if (text.starts_with('-'))
+      return put("-"), number(text.substr(1)), close(start, NodeKind::unary, start.token, Precedence::sign);
+    if (text.empty() || text.find_first_not_of("0123456789.eE+-") != std::string_view::npos || text.front() == '+')
+      return writer_.opaque(text);
+    literal(std::ranges::all_of(text, sql::is_digit) ? TokenKind::integer : TokenKind::real, text);
+  }
+
   void qualifier(const Value& column) {
-    if (!column.source.empty()) put(sql_name(column.source), ".");
+    if (!column.source.empty()) name(column.source), put(".");
+  }
+
+  void row(std::span<const Value> values, NodeKind kind = NodeKind::row) {
+    const Start start = writer_.open();
+    put("("), list("", values), put(")"), close(start, kind);
+  }
+
+  void prefix(const Value& value, std::string_view space) {
+    const Start start = writer_.open();
+    const Precedence own = precedence_of(value);
+    put(name_of(value.symbol), space, Tight{value.operands[0], own == Precedence::nots ? own : Precedence::atom});
+    close(start, NodeKind::unary, start.token, own);
   }
 
   /// Stored expressions have (- x).
   void parentheses(const Value& value) {
+    const Start start = writer_.open();
     const bool has_sign = value.op == Op::prefix && (value.symbol == Operator::minus || value.symbol == Operator::plus);
-    has_sign ? put("(", name_of(value.symbol), " ", Tight{value.operands[0]}, ")") : put("(", value, ")");
+    put("("), has_sign ? prefix(value, " ") : put(value), put(")"), close(start, NodeKind::parentheses);
   }
 
-  void operation(const Value& value) {
-    const Precedence own = precedence_of(value.symbol);
-    const bool connects = own <= Precedence::ands, compares = !connects && own < Precedence::bits;
-    const Precedence left = compares ? Precedence::bits : own;
-    const Precedence right = connects || compares ? left : static_cast<Precedence>(static_cast<uint8_t>(own) + 1);
-    put(Tight{value.operands[0], left});
-    for (size_t i = 1; i < value.operands.size(); ++i) {
-      const Value& next = value.operands[i];
-      if (compares && i == 2) put(" ESCAPE ", Tight{next});
-      else if (own != Precedence::ands || filled(next) != nullptr) put(" ", name_of(value.symbol), " ", Tight{next, right});
+  /// All terms in a row are children of one node, however they are nested here. Empty slots may leave only one.
+  void connective(const Value& value) {
+    const Start start = writer_.open();
+    terms(value);
+    if (writer_.open().nodes < start.nodes + 2) return;
+    close(start, value.symbol == Operator::logical_and ? NodeKind::conjunction : NodeKind::disjunction, no_token,
+          precedence_of(value));
+  }
+
+  void terms(const Value& value) {
+    for (const Value& operand : value.operands) {
+      const Value* const term = filled(operand);
+      const bool is_first = &operand == value.operands.begin();
+      if (!is_first && term == nullptr && value.symbol == Operator::logical_and) continue;
+      if (!is_first) put(" ", name_of(value.symbol), " ");
+      if (term != nullptr && term->op == Op::infix && term->symbol == value.symbol) terms(*term);
+      else put(Tight{operand, precedence_of(value)});
     }
   }
 
+  void operation(const Value& value) {
+    const Start start = writer_.open();
+    const Precedence own = precedence_of(value.symbol);
+    const bool compares = own < Precedence::bits;
+    const Precedence left = compares ? Precedence::bits : own;
+    const Precedence right = compares ? left : static_cast<Precedence>(std::to_underlying(own) + 1);
+    put(Tight{value.operands[0], left});
+    for (size_t i = 1; i < value.operands.size(); ++i) {
+      put(" ");
+      const size_t token = operator_name(value.symbol);
+      put(" ", Tight{value.operands[i], right});
+      if (compares && i == 1 && value.operands.size() > 2) put(" ESCAPE ", Tight{value.operands[++i]});
+      close(start, NodeKind::binary, token, own);
+    }
+  }
+
+  void between(const Operands& operands) {
+    const Start start = writer_.open();
+    put(compared(operands[0]));
+    const size_t token = writer_.open().token;
+    put(" BETWEEN ", compared(operands[1]), " AND ", compared(operands[2]));
+    close(start, NodeKind::between, token, Precedence::equality);
+  }
+
+  void collation(const Value& value) {
+    const Start start = writer_.open();
+    put(Tight{value.operands[0], Precedence::collation}, " COLLATE ");
+    close(start, NodeKind::collate, routine_name(value.name) - 1, Precedence::collation);
+  }
+
   void membership(const Value& value) {
-    put(compared(value.operands[0]), " ", name_of(value.symbol), " (");
-    if (value.query) put(*value.query);
-    list(value.operands[0].op == Op::tuple ? "VALUES " : "", std::span{value.operands}.subspan(1));
-    put(")");
+    const Start start = writer_.open();
+    const std::span<const Value> items = std::span{value.operands}.subspan(1);
+    put(compared(value.operands[0]), " ");
+    const size_t token = operator_name(value.symbol);
+    put(" ");
+    if (value.query) subquery(*value.query);
+    else if (value.operands[0].op == Op::tuple && !items.empty()) listed_rows(items);
+    else row(items);
+    close(start, NodeKind::in, token, Precedence::equality);
+  }
+
+  void listed_rows(std::span<const Value> items) {
+    const Start start = writer_.open();
+    put("(");
+    const Start values = writer_.open();
+    for (std::string_view before = "VALUES "; const Value& item : items) {
+      put(std::exchange(before, ", "));
+      item.op == Op::tuple ? row(item.operands) : (writer_.opaque({}), put(item));
+    }
+    close(values, NodeKind::values), close(values, NodeKind::query);
+    put(")"), close(start, NodeKind::subquery);
   }
 
   void cases(const Value& value) {
     std::span<const Value> rest = value.operands;
     put("CASE");
     if (value.has_subject()) put(" ", rest.front()), rest = rest.subspan(1);
-    for (; rest.size() > 1; rest = rest.subspan(2)) put(" WHEN ", rest[0], " THEN ", rest[1]);
-    list(" ELSE ", rest);
+    for (; rest.size() > 1; rest = rest.subspan(2)) put(" WHEN ", rest[0], " THEN "), node(NodeKind::outcome, rest[1]);
+    if (!rest.empty()) put(" ELSE "), node(NodeKind::outcome, rest.front());
     put(" END");
   }
 
   void function(const Value& value) {
+    const Start start = writer_.open();
     const Clauses* const clauses = value.clauses.get();
-    put(routine_name(value.name), "(");
+    routine_name(value.name), put("(");
     list(clauses != nullptr && clauses->distinct ? "DISTINCT " : "", value.operands);
     put(")");
-    if (clauses == nullptr) return;
-    if (clauses->filter) put(" FILTER (WHERE ", *clauses->filter, ")");
-    if (clauses->window) put(" OVER (", *clauses->window, ")");
+    if (clauses != nullptr && clauses->filter) put(" FILTER (WHERE "), node(NodeKind::where, *clauses->filter), put(")");
+    if (clauses != nullptr && clauses->window) put(" OVER "), node(NodeKind::window, "(", *clauses->window, ")");
+    close(start, NodeKind::call, start.token);
   }
 
   void add(const Window& window) {
     list("PARTITION BY ", window.partition);
-    list(" ORDER BY ", window.order);
+    list(" ORDER BY ", NodeKind::order_by, window.order);
     if (window.unit == Window::Unit::none) return;
     put(word_for(window.unit, {"", " RANGE", " ROWS", " GROUPS"}), " BETWEEN ", window.start, " AND ", window.end,
         word_for(window.exclusion, {"", " EXCLUDE CURRENT ROW", " EXCLUDE GROUP", " EXCLUDE TIES"}));
@@ -230,50 +371,79 @@ class Printer {
   }
 
   void add(const SortKey& key) {
-    put(key.value, key.descending ? " DESC" : "");
-    if (key.value.kind.nullable && key.nulls_first == key.descending) put(key.nulls_first ? " NULLS FIRST" : " NULLS LAST");
+    const bool moves_nulls = key.value.kind.nullable && key.nulls_first == key.descending;
+    node(NodeKind::sort_term, key.value, key.descending ? " DESC" : "",
+         !moves_nulls      ? ""
+         : key.nulls_first ? " NULLS FIRST"
+                           : " NULLS LAST");
   }
 
   // Queries.
 
   void query(const Select& select, bool is_inner) {
-    for (size_t i = 0; i < select.with.size(); ++i) head(select, i), put("(", *select.with[i].query, ")");
-    if (!select.with.empty()) put(" ");
+    const Start start = writer_.open();
+    const size_t verb = clauses(select, is_inner);
+    close(start, select.shape == Select::Shape::change ? NodeKind::change : NodeKind::query, verb);
+  }
+
+  /// Returns the token behind the WITH.
+  size_t clauses(const Select& select, bool is_inner) {
+    if (!select.with.empty()) with(select), put(" ");
+    const Start body = writer_.open();
     switch (select.shape) {
-      case Select::Shape::plain: plain(select, is_inner); break;
-      case Select::Shape::values: list("VALUES ", select.rows); break;
+      case Select::Shape::plain: plain(select, is_inner), close(body, NodeKind::select); break;
+      case Select::Shape::values: list("VALUES ", select.rows), close(body, NodeKind::values); break;
       case Select::Shape::compound: compound(select.terms); break;
       case Select::Shape::change: change(select); break;
     }
-    list(" ORDER BY ", select.order);
-    clause(" LIMIT ", select.limit);
-    if (select.limit) clause(" OFFSET ", select.offset);
+    list(" ORDER BY ", NodeKind::order_by, select.order);
+    if (is_printed(select.limit)) put(" LIMIT "), limit(select);
+    return body.token;
   }
 
-  void head(const Select& select, size_t place) {
-    const Common& part = select.with[place];
-    put(place > 0 ? ", " : select.recursive ? "WITH RECURSIVE " : "WITH ", sql_name(part.id));
+  void limit(const Select& select) {
+    const Start start = writer_.open();
+    put(*select.limit);
+    const size_t between = is_printed(select.offset) ? writer_.open().token : no_token;
+    if (between != no_token) put(" OFFSET ", *select.offset);
+    close(start, NodeKind::limit, between);
+  }
+
+  void with(const Select& select) {
+    const Start start = writer_.open();
+    for (std::string_view before = select.recursive ? "WITH RECURSIVE " : "WITH "; const Common& part : select.with) {
+      put(std::exchange(before, ", "));
+      const Start own = writer_.open();
+      head(part), put("(", *part.query, ")"), close(own, NodeKind::common_table, own.token);
+    }
+    close(start, NodeKind::with);
+  }
+
+  void head(const Common& part) {
+    name(part.id);
     if (!part.columns.empty()) names(part.columns | std::views::transform(&NamedKind::name));
     put(" AS ", word_for(part.storage, {"", "MATERIALIZED ", "NOT MATERIALIZED "}));
   }
 
   void plain(const Select& select, bool is_inner) {
     put(select.distinct ? "SELECT DISTINCT " : "SELECT ");
-    results(select, is_inner);
+    const Start start = writer_.open();
+    if (select.targets.empty()) literal(TokenKind::word, "NULL"), close(start, NodeKind::result);
+    results(select, is_inner), close(start, NodeKind::results);
     rows(select);
-    list(" GROUP BY ", select.group);
-    clause(" HAVING ", select.having);
+    list(" GROUP BY ", NodeKind::group_by, select.group);
+    clause(" HAVING ", NodeKind::having, select.having);
   }
 
-  void add(const std::vector<Value>& row) {
-    if (row.size() == 1 && row.front().op == Op::items) put(row.front());
-    else list("(", row), put(")");
+  void add(const std::vector<Value>& values) {
+    values.size() == 1 && values.front().op == Op::items ? put(values.front()) : row(values);
   }
 
   void compound(const std::vector<Term>& terms) {
     for (const Term& term : terms) {
       if (&term != terms.data()) put(word_for(term.operation, {" UNION ", " INTERSECT ", " EXCEPT "}), term.all ? "ALL " : "");
-      put(*term.query);
+      if (term.query->has_own_clauses()) writer_.opaque({});  // they would belong to the whole
+      clauses(*term.query, true);
     }
   }
 
@@ -282,55 +452,94 @@ class Printer {
     std::vector<std::string> labels = is_inner ? select.names() : std::vector<std::string>{};
     for (size_t i = 0; !is_inner && i < targets.size(); ++i)
       labels.push_back(targets[i].name == "?column?" && !select.change ? "" : targets[i].name);
-    if (targets.empty()) put("NULL");
     for (size_t i = 0; i < targets.size(); ++i) {
       const Target& target = targets[i];
       if (i > 0) put(", ");
+      const Start start = writer_.open();
       if (is_star(targets.subspan(i)) && std::ranges::equal(targets.subspan(i, target.star_size),
                                                             std::span{labels}.subspan(i, target.star_size), {}, &Target::name)) {
         if (!select.change) qualifier(target.value);
-        put("*");
+        put("*"), close(start, NodeKind::star);
         i += target.star_size - 1;
         continue;
       }
       put(target.value);
       const bool has_label = target.value.op == Op::column && target.value.name == labels[i] && !target.keeps_name;
-      if (!has_label && !target.name.empty() && !labels[i].empty() && !target.is_open()) put(" AS ", sql_name(labels[i]));
+      const bool needs_alias = !has_label && !target.name.empty() && !labels[i].empty() && !target.is_open();
+      close(start, target.is_open() ? NodeKind::star : NodeKind::result, needs_alias ? alias(labels[i]) : no_token);
     }
   }
+
+  size_t alias(std::string_view label) { return put(" AS "), name(label); }
 
   void rows(const Select& select) {
+    if (!select.from.empty()) put(" FROM ");
+    const Start start = writer_.open();
     for (const From& from : select.from) {
-      if (&from == select.from.data()) put(" FROM ", from);
-      else if (has_right_join(from)) put(", (", from, ")");  // to SQLite a comma is a join like the others
-      else put(from.shape != From::Shape::join && from.join == From::Join::cross ? " CROSS JOIN " : ", ", from);
+      const bool is_first = &from == select.from.data();
+      if (!is_first)
+        from.shape != From::Shape::join&& from.join == From::Join::cross ? join_words(from.join, false)
+                                                                         : node(NodeKind::join, ", ");
+      !is_first&& has_right_join(from) ? source(from, nullptr) : sources(from);  // to SQLite a comma is a join like the others
     }
-    clause(" WHERE ", select.where);
+    if (!select.from.empty()) close(start, NodeKind::from);
+    clause(" WHERE ", NodeKind::where, select.where);
   }
 
-  void add(const From& from) {
-    switch (from.shape) {
-      case From::Shape::join: return join(from);
-      case From::Shape::subquery: put("(", *from.query, ")"); break;
-      case From::Shape::function:
-        out_.table_functions.push_back(from.name);
-        put(is_word(from.name) ? sql_name(from.name) : sql::quote_name(from.name), "("), list("", from.arguments), put(")");
-        break;
-      default:
-        if (!from.space.empty()) put(sql_name(from.space), ".");
-        put(sql_name(from.name), from.view_path, from.checks_policies ? sql::locked_clause() : "");
-    }
+  /// The sources and joins of an item, without a node around them.
+  void sources(const From& from) {
+    if (from.shape != From::Shape::join) return source(from, nullptr);
+    sources(*from.left), join_words(from.join, from.natural), source(*from.right, &from);
+  }
+
+  void join_words(From::Join join, bool is_natural) {
+    const Start start = writer_.open();
+    put(is_natural ? " NATURAL" : "", word_for(join, {"", " CROSS", " LEFT", " RIGHT", " FULL"}), " JOIN ");
+    writer_.close(start, {.kind = NodeKind::join,
+                          .keeps_left = join == From::Join::left || join == From::Join::full,
+                          .keeps_right = join >= From::Join::right,
+                          .is_natural = is_natural,
+                          .is_cross = join == From::Join::cross});
+  }
+
+  /// `join`: whose right side it is; may be nullptr.
+  void source(const From& from, const From* join) {
+    const Start start = writer_.open();
+    source_item(from);
     const bool has_label =
         from.shape <= From::Shape::common && from.id == from.name && from.space.empty() && !from.checks_policies;
-    if (!from.id.empty() && (!has_label || !from.view_path.empty())) put(" AS ", sql_name(from.id));
-    if (from.not_indexed) put(" NOT INDEXED");
+    const bool is_nested = from.shape == From::Shape::join;
+    const size_t label = !is_nested && !from.id.empty() && (!has_label || !from.view_path.empty()) ? alias(from.id) : no_token;
+    if (!is_nested && from.not_indexed) put(" NOT INDEXED");
+    if (join != nullptr) clause(" ON ", NodeKind::on, join->on);
+    if (join != nullptr && !join->merged.empty()) put(" USING "), names(join->merged);
+    close(start, NodeKind::source, label);
   }
 
-  void join(const From& from) {
-    put(*from.left, from.natural ? " NATURAL" : "", word_for(from.join, {"", " CROSS", " LEFT", " RIGHT", " FULL"}), " JOIN ");
-    from.right->shape == From::Shape::join ? put("(", *from.right, ")") : put(*from.right);
-    clause(" ON ", from.on);
-    if (!from.merged.empty()) put(" USING "), names(from.merged);
+  void source_item(const From& from) {
+    const Start start = writer_.open();
+    switch (from.shape) {
+      case From::Shape::join: {
+        put("(");
+        const Start inner = writer_.open();
+        return sources(from), close(inner, NodeKind::from), put(")"), close(start, NodeKind::nested_join);
+      }
+      case From::Shape::subquery: return subquery(*from.query);
+      case From::Shape::function:
+        out_.table_functions.push_back(from.name);
+        is_word(from.name) ? name(from.name) : routine_name(from.name);
+        return put("("), list("", from.arguments), put(")"), close(start, NodeKind::table_call, start.token);
+      default:
+        if (!from.space.empty()) name(from.space), put(".");
+        close(start, NodeKind::table, name(from.name));
+        marks(from.view_path, from.checks_policies);
+    }
+  }
+
+  /// What the session's check of rights finds behind the name of a relation.
+  void marks(std::string_view view_path, bool checks_policies) {
+    writer_.gap(view_path);
+    if (checks_policies) writer_.gap(sql::locked_clause());
   }
 
   // Changes.
@@ -339,33 +548,47 @@ class Printer {
     const Change& what = *select.change;
     put(word_for(what.verb, {"INSERT", "UPDATE", "DELETE"}),
         word_for(what.policy, {"", " OR ABORT", " OR FAIL", " OR IGNORE", " OR REPLACE", " OR ROLLBACK"}),
-        word_for(what.verb, {" INTO ", " ", " FROM "}), sql_name(what.target), what.view_path);
-    if (what.checks_policies) put(sql::locked_clause());
+        word_for(what.verb, {" INTO ", " ", " FROM "}));
+    const Start target = writer_.open();
+    close(target, NodeKind::target, name(what.target));
+    marks(what.view_path, what.checks_policies);
     if (what.rows && what.lists_columns) put(" "), names(what.columns);
     if (what.rows) put(" ", Outermost{*what.rows});
     else if (what.verb == Change::Verb::insert) put(" DEFAULT VALUES");
     if (what.upsert) put(*what.upsert);
     list(" SET ", what.assignments);
     rows(select);
-    if (!select.targets.empty()) put(" RETURNING "), results(select, false);
-    if (what.check) put(select.targets.empty() ? " RETURNING " : ", ", *what.check);
+    if (select.targets.empty() && !what.check) return;
+    put(" RETURNING ");
+    const Start start = writer_.open();
+    results(select, false);
+    if (what.check) put(select.targets.empty() ? "" : ", "), node(NodeKind::result, *what.check);
+    close(start, NodeKind::results);
   }
 
   void add(const Upsert& upsert) {
     put(" ON CONFLICT ");
-    if (!upsert.keys.empty()) put(upsert.keys);
-    clause(" WHERE ", upsert.index_where);
+    if (!upsert.keys.empty()) {
+      put("(");
+      const Start start = writer_.open();
+      for (std::string_view comma; const Value& key : upsert.keys)
+        put(std::exchange(comma, ", ")), node(NodeKind::sort_term, key);
+      close(start, NodeKind::order_by), put(")");
+    }
+    clause(" WHERE ", NodeKind::where, upsert.index_where);
     put(upsert.assignments.empty() ? " DO NOTHING" : " DO UPDATE");
     list(" SET ", upsert.assignments);
-    clause(" WHERE ", upsert.where);
+    clause(" WHERE ", NodeKind::where, upsert.where);
   }
 
   void add(const Assignment& assignment) {
-    assignment.columns.size() == 1 ? put(sql_name(assignment.columns.front())) : names(assignment.columns);
-    put(" = ", assignment.value);
+    const Start start = writer_.open();
+    assignment.columns.size() == 1 ? void(name(assignment.columns.front())) : names(assignment.columns);
+    put(" = ", assignment.value), close(start, NodeKind::assignment);
   }
 
   const Slots* slots_;
+  sql::StatementWriter writer_;
   Printed out_;
 };
 
@@ -374,6 +597,8 @@ class Printer {
 Printed print(const Select& statement, const Slots& slots, bool is_view) {
   return is_view ? Printer{&slots}.of(statement) : Printer{&slots}.of(Outermost{statement});
 }
+
+Printed print_with_tree(const Select& statement, const Slots& slots) { return Printer{&slots, true}.of(Outermost{statement}); }
 
 std::string print(const Value& value) { return Printer{}.of(value).sql; }
 

@@ -10,6 +10,7 @@
 
 #include "codec/value.hpp"
 #include "pg/query/tree/select.hpp"
+#include "sql/tree/statement_writer.hpp"
 
 namespace ddb::pg::queries {
 
@@ -20,10 +21,13 @@ struct Printed {
   std::string sql;
   size_t parameters = 0;                          // the highest number among them
   std::vector<std::string> table_functions = {};  // in any FROM
+  sql::StatementPtr statement = {};               // `sql` with its tree, if print_with_tree() could make that
 };
 
 /// `is_view`: its columns get the names of Select::names().
 Printed print(const Select& statement, const Slots& slots = {}, bool is_view = false);
+/// Also gives the statement as sql/ would parse it. Text that was printed before (Op::stored, Op::items) has no nodes, so with that there is none.
+Printed print_with_tree(const Select& statement, const Slots& slots);
 std::string print(const Value& value);
 /// In parentheses if it has an operator.
 std::string print_operand(const Value& value);

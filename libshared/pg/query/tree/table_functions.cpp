@@ -244,9 +244,12 @@ LentRows::LentRows(const sql::SpillList& rows) {
 LentRows::~LentRows() { lent_lists.erase(handle_); }
 
 std::vector<std::string> TableFunctions::called_by(std::string_view sql) {
+  return sql.contains('"') ? called_by(sql::parse_statement(sql)) : std::vector<std::string>{};
+}
+
+std::vector<std::string> TableFunctions::called_by(const sql::ParsedStatement& s) {
   std::vector<std::string> names;
-  if (!sql.contains('"')) return names;  // their names need quotes
-  const sql::ParsedStatement s = sql::parse_statement(sql);
+  if (!s.text.contains('"')) return names;  // their names need quotes
   for (const sql::SourceName& source : sql::sources_of(s))
     if (std::string name = s.name(source.name); module_named(name) != nullptr) names.push_back(std::move(name));
   return names;

@@ -11,6 +11,7 @@
 
 #include "base/bytes.hpp"
 #include "codec/value.hpp"
+#include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/row/spill_list.hpp"
 
@@ -59,6 +60,7 @@ class TableFunctions {
   explicit TableFunctions(sqlite3* db) : db_{db} {}
   /// Returns the names of those among the sources of a statement or view.
   static std::vector<std::string> called_by(std::string_view sql);
+  static std::vector<std::string> called_by(const sql::ParsedStatement& s);
   static std::vector<std::string> called_by(const sql::SchemaObject& view);
   /// Ignores the names of other functions. False: there are too many.
   bool add(std::span<const std::string> names);

@@ -9,9 +9,10 @@ using namespace ddb;
 namespace {
 
 std::string compared(std::string_view text) {
-  sql::Edits edits{text};
-  sql::compare_as_numbers(sql::parse_statement(text), [](std::string_view name) { return name == "n"; }, edits);
-  return edits.apply();
+  const sql::ParsedStatement s = sql::parse_statement(text);
+  sql::Replacements changes{s};
+  sql::compare_as_numbers(s, [](std::string_view name) { return name == "n"; }, changes);
+  return std::string{changes.statement()->text};
 }
 
 }  // namespace

@@ -2,7 +2,11 @@
 
 #include <doctest/doctest.h>
 
+#include "sql/parse/edits.hpp"
 #include "sql/parse/hidden_names.hpp"
+#include "sql/rewrite/read_names.hpp"
+#include "sql/rewrite/stage_trigger.hpp"
+#include "sql/tree/parameters.hpp"
 
 using namespace ddb;
 using namespace ddb::sql;
@@ -38,11 +42,11 @@ Schema example() {
 std::string rewrite(std::string_view sql) {
   const Schema schema = example();
   const ParsedStatement s = parse_statement(sql);
-  Edits edits{s.text};
-  number_parameters(s, edits);
-  replace_names(s, schema, edits);
-  RewrittenDml out = rewrite_dml(s, s.head, *schema.find_table(s.head.dml.table), std::move(edits), Place::top);
-  return without_drawn(out.edits.apply() + (out.load.empty() ? "" : "  LOAD" + out.load));
+  Replacements changes{s};
+  number_parameters(s, changes);
+  replace_names(s, schema, changes);
+  const auto load = move_to_stage(s, s.head, *schema.find_table(s.head.dml.table), changes, Place::top);
+  return without_drawn(std::string{changes.statement()->text} + (load ? "  LOAD " + print(load->query) : ""));
 }
 
 }  // namespace
@@ -78,9 +82,9 @@ TEST_CASE("INSERT gives rows their rowids") {
 
 TEST_CASE("INSERT reads its source to the end first") {
   CHECK(rewrite("INSERT INTO w SELECT k FROM w") ==
-        R"(INSERT INTO "w$w" AS "w" WITH "$src"("$1") AS MATERIALIZED (SELECT k FROM w) SELECT "$1" FROM "$src" WHERE true)");
+        R"(INSERT INTO "w$w" AS "w" WITH "$src"("$1") AS MATERIALIZED (SELECT k FROM w) SELECT "$1" FROM "$src" WHERE 1)");
   CHECK(rewrite("INSERT INTO u(y) SELECT 1 RETURNING u.y") ==
-        R"(INSERT INTO "u$w" AS "u"(y, "rowid") WITH "$src"("$1") AS MATERIALIZED (SELECT 1) SELECT "$1", "$rowid"(2) FROM "$src" WHERE true RETURNING "u$w".y)");
+        R"(INSERT INTO "u$w" AS "u"(y, "rowid") WITH "$src"("$1") AS MATERIALIZED (SELECT 1) SELECT "$1", "$rowid"(2) FROM "$src" WHERE 1 RETURNING "u$w".y)");
   CHECK(rewrite("INSERT INTO w VALUES((SELECT 1)), (2)").find("MATERIALIZED (VALUES((SELECT 1)), (2))") != std::string::npos);
 }
 
@@ -89,8 +93,8 @@ TEST_CASE("UPDATE and DELETE page their rows in with the same condition") {
         R"(UPDATE "t$w" AS "t" SET b = ?1 WHERE a = ?2 AND b > ?1)"
         R"(  LOAD SELECT "$load"(1, "t"."$key", "t"."$row") FROM main."t" AS "t" WHERE a = ?2 AND b > ?1)");
   CHECK(rewrite("WITH q AS (SELECT :v) DELETE FROM t AS x WHERE x.b IN q ORDER BY a LIMIT :v") ==
-        R"(WITH q AS (SELECT ?1) DELETE FROM "t$w" AS x WHERE 1 )"
-        R"(  LOADWITH q AS (SELECT ?1) SELECT "$load"(1, "$1", "$2") FROM (WITH "$src"("$1", "$2") AS MATERIALIZED (SELECT "x"."$key", "x"."$row" FROM main."t" AS "x" WHERE x.b IN q ORDER BY a LIMIT ?1) SELECT * FROM "$src"))");
+        R"(WITH q AS (SELECT ?1) DELETE FROM "t$w" AS x WHERE 1)"
+        R"(  LOAD WITH q AS (SELECT ?1) SELECT "$load"(1, "$1", "$2") FROM (WITH "$src"("$1", "$2") AS MATERIALIZED (SELECT "x"."$key", "x"."$row" FROM main."t" AS "x" WHERE x.b IN q ORDER BY a LIMIT ?1) SELECT * FROM "$src"))");
   CHECK(rewrite("UPDATE t SET b = u.y FROM u WHERE u.x = t.a") ==
         R"(UPDATE "t$w" AS "t" SET b = u.y FROM u WHERE u.x = t.a)"
         R"(  LOAD SELECT "$load"(1, "t"."$key", "t"."$row") FROM main."t" AS "t", u WHERE u.x = t.a)");
@@ -119,8 +123,8 @@ TEST_CASE("triggers move to the stage, bodies page in what they change") {
       "UPDATE u SET y = u.x WHERE u.y = (SELECT u.y FROM u) AND x = new.a; SELECT 1; END",
       example());
   CHECK(without_drawn(trigger.text) ==
-        R"(CREATE TRIGGER r AFTER INSERT ON "t$w" WHEN "$live"() = 1 AND (new.a > 1) BEGIN INSERT OR REPLACE INTO "w$w" VALUES(new.b); )"
-        R"( SELECT "$load"(2, "u"."$key", "u"."$row") FROM main."u" AS "u" WHERE u.y = (SELECT u.y FROM u) AND x = new.a; )"
+        R"(CREATE TRIGGER r AFTER INSERT ON "t$w" WHEN "$live"() = 1 AND new.a > 1 BEGIN INSERT OR REPLACE INTO "w$w" VALUES(new.b); )"
+        R"(SELECT "$load"(2, "u"."$key", "u"."$row") FROM main."u" AS "u" WHERE u.y = (SELECT u.y FROM u) AND x = new.a; )"
         R"(UPDATE "u$w" SET y = "u$w".x WHERE "u$w".y = (SELECT u.y FROM u) AND x = new.a; SELECT 1; END)");
   CHECK(trigger.writes == std::vector<uint64_t>{3, 2});
   CHECK(trigger.claims == std::vector<uint64_t>{3});

@@ -11,6 +11,8 @@
 #include "sql/parse/parse_counts.hpp"
 #include "sql/tree/build.hpp"
 #include "sql/tree/parameters.hpp"
+#include "sql/tree/pattern.hpp"
+#include "unit/sql/tree/judged_trees.hpp"
 
 namespace ddb::sql::replacement_tests {
 
@@ -135,6 +137,48 @@ TEST_CASE("tree: a SELECT without WHERE gets one before its other clauses") {
   CHECK(print_around(changes.of(*s->tree().root()), hole)->second == "  GROUP BY a");
   CHECK_FALSE(print_around(all_of({hole, hole}), hole));
   CHECK_FALSE(print_around(null(), hole));
+}
+
+TEST_CASE("tree: a wrapper sees the changes below its node, also later ones") {
+  const StatementPtr s = parse_owned("SELECT a+b FROM t WHERE c AND d");
+  const SyntaxNode &select = (*s->tree().root())[0], &sum = select[0][0][0], &both = select[2][0];
+  Replacements changes{*s};
+  changes.wrap(sum, opaque);
+  changes.wrap(sum, [](const Subtree& own) { return call("f", {own, own}); });
+  changes.rename(sum[0].token, "x");
+  changes.wrap(both[1], [](const Subtree& own) { return all_of({own, integer(1)}); });
+  CHECK(checked(changes.statement()) == R"(SELECT f(+ ("x"+b), + ("x"+b)) FROM t WHERE c AND d AND 1)");
+}
+
+TEST_CASE("tree: a pattern takes operands, lists, tables and names") {
+  const Subtree either = any_of({integer(1), integer(2)});
+  CHECK(checked(lay_out(fill<"_1 * 2 + f(_1)">(either))) == "(1 OR 2) * 2 + f(1 OR 2)");
+  CHECK(checked(lay_out(fill<"SELECT _1, 0 FROM _2 AS _3">(Subtrees{either, star()}, subquery(fill<"VALUES (1)">()),
+                                                           build::quoted("x\"")))) ==
+        R"(SELECT 1 OR 2, *, 0 FROM (VALUES (1)) AS "x""")");
+  const uint64_t runs = parse_counts.lexer_runs;
+  (void)fill<"_1 * 2 + f(_1)">(null());
+  CHECK(parse_counts.lexer_runs == runs);
+}
+
+TEST_CASE("tree: an offset in the changed text leads back to the written one") {
+  const StatementPtr s = parse_owned("EXPLAIN  SELECT a,  nope FROM t /* end */;");
+  const SyntaxNode& select = (*s->tree().root())[0];
+  Replacements changes{*s};
+  changes.wrap(select[0][0][0], [](const Subtree& own) { return call("a_long_name", {own}); });
+  changes.rename(select[1][0][0].token, "stage");
+  const std::string text{changes.statement()->text};
+  CHECK(text == R"(EXPLAIN SELECT a_long_name(a),  nope FROM "stage" /* end */)");
+  CHECK(changes.written_offset(text.find("a_long")) == s->text.find("a,"));
+  CHECK(changes.written_offset(text.find("nope")) == s->text.find("nope"));
+  CHECK(changes.written_offset(text.find("tage")) == s->text.find("t /*"));
+}
+
+TEST_CASE("tree: the parser gives up on a tree that is too high for the passes") {
+  std::string sum = "1";
+  for (int i = 0; i < 900; ++i) sum += "+1";
+  CHECK(parse_owned(sum)->tree().root() != nullptr);
+  CHECK(parse_owned(fmt::format("(({0})+{0})+{0}", sum))->tree().root() == nullptr);
 }
 
 TEST_CASE("tree: parameters get the numbers that SQLite gives them") {
