@@ -66,10 +66,15 @@ std::set<uint64_t> tables_to_copy(const Survey& survey, const sql::Schema& schem
   return out;
 }
 
+bool is_one_row(const Select* rows) {
+  return rows != nullptr && rows->shape == Select::Shape::values && rows->rows.size() == 1 && !rows->has_own_clauses();
+}
+
 Written::Head head_of(const Select& statement) {
   if (!statement.change) return {};
   constexpr std::array kinds{sql::StatementKind::insert, sql::StatementKind::update, sql::StatementKind::erase};
-  return {kinds.at(static_cast<size_t>(statement.change->verb)), statement.change->target, statement.change->upsert.has_value()};
+  return {kinds.at(static_cast<size_t>(statement.change->verb)), statement.change->target,
+          statement.change->upsert && !is_one_row(statement.change->rows.get())};
 }
 
 void print_into(Written& out, const Select& statement, const Slots& slots, bool is_view) {
@@ -154,6 +159,7 @@ Written translated(const Node& node, size_t size, const Context& context) {
 void Written::print_again() {
   parts.clear();
   print_into(*this, *tree, {}, false);
+  if (head && tree->change && tree->change->upsert) head->upserts = true;  // it may have more rows now
   sql += as_of, rest += as_of;
 }
 

@@ -28,7 +28,7 @@ struct Written {
   struct Head {
     sql::StatementKind kind = sql::StatementKind::select;
     std::string changed = {};  // the stored name of its table
-    bool upserts = false;
+    bool upserts = false;      // and may have several rows
   };
 
   std::string sql;

@@ -287,6 +287,7 @@ class QueryReader {
       (out.sql += before.empty() ? own : ", ") += s.cut({rows.front().first - 1, rows.back().last + 1});
       before = own, behind = s.text.substr(s.tokens[rows.back().last].end());
       out.columns = std::move(written->columns), out.head = written->head, out.view_paths = written->view_paths;
+      if (out.head) out.head->upserts = !s.head.dml.upsert.empty();  // although this run may have only one row
       out.parameters.merge(written->parameters);
       if (written->lock_mode != env::LockMode::none)
         return refuse("0A000", "FOR UPDATE is not supported in an INSERT with so many rows", "lock the rows first");

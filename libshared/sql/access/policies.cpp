@@ -337,7 +337,7 @@ class Securer {
       else out.push_back({test, policy.name});
     }
     if (command == "select") reading_.erase(reading);
-    if (permissive.empty()) return {{build::integer(0)}};
+    if (permissive.empty()) return {{.condition = build::integer(0), .lacks_policy = true}};
     std::ranges::sort(out, {}, &RowTest::policy);
     out.insert(out.begin(), {build::any_of(std::move(permissive))});
     return out;
@@ -462,7 +462,7 @@ class Securer {
     if (deletes) return;
     // RETURNING knows no alias, and cannot tell whether an upsert has found a row.
     build::Subtrees check = violations(tests_of_change(text, table, reads, command, true, table.name), table);
-    if (upserts && print(all_met(tests_of(governing(table), "update", false, "updated", text.rights))) != "0")
+    if (upserts && !admits_no_row(tests_of(governing(table), "update", false, "updated", text.rights)))
       check.append_range(violations(tests_of(governing(table), "update", true, table.name, text.rights), table));
     guard.check_new_rows(check);
     out_.has_check = true;

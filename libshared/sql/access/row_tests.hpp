@@ -15,11 +15,13 @@ namespace ddb::sql {
 /// One of the conditions that a row has to meet.
 struct RowTest {
   Subtree condition;
-  std::string policy = {};  // its name, if it is a restrictive one
+  std::string policy = {};    // its name, if it is a restrictive one
+  bool lacks_policy = false;  // the table has no permissive one, so the condition is false
 };
 /// Never empty.
 using RowTests = std::vector<RowTest>;
 
+inline bool admits_no_row(const RowTests& tests) { return tests.front().lacks_policy; }
 /// The conjunction of the tests and of these other terms.
 Subtree all_met(const RowTests& tests, const build::Subtrees& others = {});
 /// The branches of a CASE that fails for a row which misses a test. `which`: behind the word "policy" in the message.

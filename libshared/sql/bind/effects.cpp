@@ -1,12 +1,14 @@
 #include "sql/bind/effects.hpp"
 
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <vector>
 
 #include "sql/bind/sources.hpp"
 #include "sql/parse/possible_names.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/tree/stored_texts.hpp"
 
 namespace ddb::sql {
 
@@ -46,7 +48,7 @@ std::set<std::string> visit_with_views(const ParsedStatement& statement, const S
   while (!waiting.empty()) {
     const View& view = *waiting.back();
     waiting.pop_back();
-    read(parse_statement(view.sql));
+    read(*parsed_once(schema, view.sql));
   }
   return found;
 }
@@ -67,15 +69,14 @@ StatementEffects effects_of(const ParsedStatement& s, const Schema& schema) {
 }
 
 bool calls_routine(std::string_view sql) {
-  bool is_named = false;  // most texts need no tree
-  for_each_name(sql, [&](std::string_view name) { is_named |= is_routine_call(name); });
-  if (!is_named) return false;
+  const auto is_named = [&](std::string_view function) { return may_name(sql, function); };
+  if (std::ranges::none_of(std::array{call_function, stable_call_function, aggregate_call_function}, is_named)) return false;
   const ParsedStatement s = parse_statement(sql);
   return effects_of(s, s.all()).calls_routine;
 }
 
 std::set<std::string> relations_below(const View& view, const Schema& schema) {
-  return visit_with_views(parse_statement(view.sql), schema, [](const ParsedStatement&) {});
+  return visit_with_views(*parsed_once(schema, view.sql), schema, [](const ParsedStatement&) {});
 }
 
 }  // namespace ddb::sql

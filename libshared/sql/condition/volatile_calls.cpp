@@ -11,6 +11,7 @@
 #include "sql/parse/function_traits.hpp"
 #include "sql/parse/node_search.hpp"
 #include "sql/row/query.hpp"
+#include "sql/tree/stored_texts.hpp"
 
 namespace ddb::sql {
 
@@ -67,10 +68,11 @@ void add_compared_columns(const SyntaxNode& side, std::vector<const SyntaxNode*>
 void declare_volatile(std::string_view function) { VolatileNames::of_process().add(to_lower(function)); }
 
 struct VolatileCalls::ReadView {
-  ReadView(const VolatileCalls& reader, const View& view) : s{parse_statement(view.sql)}, calls{reader.db_, reader.schema_, s} {
+  ReadView(const VolatileCalls& reader, const View& view)
+      : s{parsed_once(reader.schema_, view.sql)}, calls{reader.db_, reader.schema_, *s} {
     calls.views_ = reader.views_;
   }
-  ParsedStatement s;
+  StatementPtr s;
   VolatileCalls calls;
 };
 

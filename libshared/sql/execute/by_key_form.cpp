@@ -6,6 +6,7 @@
 #include "sql/bind/effects.hpp"
 #include "sql/bind/table_query.hpp"
 #include "sql/condition/volatile_calls.hpp"
+#include "sql/parse/schema_memo.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/row/collation_versions.hpp"
 #include "sql/row/one_row_table.hpp"
@@ -13,6 +14,7 @@
 #include "sql/schema_text/sqlite_features.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/tree/build.hpp"
+#include "sql/tree/stored_texts.hpp"
 #include "sql/write/plain_stage.hpp"
 #include "sql/write/stage.hpp"
 
@@ -95,6 +97,13 @@ class ByKeyReader {
   const std::vector<ParameterUse> parameters_ = parameter_uses(s_);
 };
 
+struct PlainCheck {
+  StatementPtr condition;
+  std::vector<std::string> names;  // in it
+};
+/// By the id of the table.
+using PlainChecks = SchemaMemo<uint64_t, std::vector<PlainCheck>, 256>;
+
 /// Prepares the expressions of a change. Each function is false if the statement needs the ordinary path.
 class ByKeyCompiler {
  public:
@@ -140,7 +149,7 @@ class ByKeyCompiler {
     while (i < expressions_.size() && !takes_default(i)) ++i;
     if (i == expressions_.size()) return true;
     constexpr int default_field = 4;
-    const auto columns = Query::prepare(site_.db, "PRAGMA main.table_info(" + quote_name(stage_name(table_.name)) + ")");
+    const auto columns = Query::prepare_declared(site_.db, "PRAGMA main.table_info(" + quote_name(stage_name(table_.name)) + ")");
     for (i = 0; columns && i < expressions_.size() && columns->step() == SQLITE_ROW; ++i)
       if (takes_default(i) && !(expressions_[i] = parsed(columns->text(default_field)))) return false;
     return i == expressions_.size();
@@ -190,7 +199,7 @@ class ByKeyCompiler {
   /// That is faster than a cursor, but a parameter has no affinity and no collation.
   void pass_as_parameter(const SyntaxNode& column) {
     form_.read.push_back(table_.position(scope_.column(column)->id));
-    changes_.replace(column, build::parameter(own_parameters_ + form_.read.size()));
+    changes_.substitute(column, build::parameter(own_parameters_ + form_.read.size()));
   }
 
   bool prepare_expressions() {
@@ -205,22 +214,34 @@ class ByKeyCompiler {
   /// As in SQLite, an UPDATE evaluates only those that name an assigned column. Only the text of the stage compares decimals as numbers.
   bool prepare_checks() {
     if (descriptor_of(table_).checks.empty()) return true;
-    const TableDescriptor stage = TableDescriptor::decode(table_.stage_sql.front());
+    const auto checks = schema_.derived<PlainChecks>()->of(table_.id, [&] { return plain_checks(); });
+    if (!checks) return false;
     const auto is_assigned = [&](const std::string& name) {
       const Column* const column = table_.find_column(name);
       return column != nullptr && expressions_[table_.position(column->id)].has_value();
     };
     build::Subtrees branches;
-    for (const TableDescriptor::Check& check : stage.checks) {
-      if (check.has_exceptions || !is_plain_check(check.expression)) return false;
-      if (s_.head.kind != StatementKind::insert && std::ranges::none_of(check.names, is_assigned)) continue;
-      const auto condition = parsed(with_postgres_calls_qualified(check.expression));
-      if (!condition) return false;
-      branches.append_range(build::Subtrees{build::prefix("NOT", *condition), build::integer(0)});
+    for (const auto& [condition, names] : *checks) {
+      if (has_effects(*condition, condition->all())) return false;
+      if (s_.head.kind != StatementKind::insert && std::ranges::none_of(names, is_assigned)) continue;
+      stored_.push_back(condition);
+      branches.append_range(build::Subtrees{build::prefix("NOT", {*condition, *condition->tree().root()}), build::integer(0)});
     }
     if (branches.empty()) return true;
     branches.push_back(build::integer(1));
     return prepare(form_.checks, {.results = {build::cases(std::move(branches))}, .from = from_row(stage_name(table_.name))});
+  }
+
+  /// nullptr: one of the table's is not plain.
+  std::shared_ptr<const std::vector<PlainCheck>> plain_checks() const {
+    const auto all = std::make_shared<std::vector<PlainCheck>>();
+    for (const TableDescriptor stage = TableDescriptor::decode(table_.stage_sql.front());
+         const TableDescriptor::Check& check : stage.checks) {
+      const StatementPtr condition = parse_owned(with_postgres_calls_qualified(check.expression));
+      if (check.has_exceptions || condition->tree().root() == nullptr || !is_plain_check(check.expression)) return nullptr;
+      all->push_back({condition, {std::from_range, check.names}});
+    }
+    return all;
   }
 
   /// It means the same in a query. SQLite's date functions do not: they refuse 'now' only in a CHECK.
@@ -229,7 +250,7 @@ class ByKeyCompiler {
     const auto may_read_clock = [&](const SyntaxNode& node) {
       return calls_any(check, node, {"date", "time", "datetime", "julianday", "unixepoch", "strftime", "timediff"});
     };
-    return needs_only_row({check, table_, stage_name(table_.name)}, check.all()) && !has_effects(check, check.all()) &&
+    return needs_only_row({check, table_, stage_name(table_.name)}, check.all()) &&
            !check.tree().may_have(check.all(), may_read_clock) && can_evaluate(table_, expression);
   }
 
@@ -248,8 +269,8 @@ class ByKeyCompiler {
   }
 
   /// Of a stored expression. nullopt: it has no tree.
-  std::optional<Subtree> parsed(std::string text) {
-    const ParsedStatement& s = *stored_.emplace_back(parse_owned(std::move(text)));
+  std::optional<Subtree> parsed(std::string_view text) {
+    const ParsedStatement& s = *stored_.emplace_back(parsed_once(schema_, text));
     return s.tree().root() != nullptr ? std::optional<Subtree>{{s, *s.tree().root()}} : std::nullopt;
   }
 

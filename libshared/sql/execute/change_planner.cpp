@@ -183,6 +183,7 @@ SqlResult<Plan> ChangePlanner::with_types(const ParsedStatement& s, const Head& 
 }
 
 SqlResult<Plan> ChangePlanner::on_stage(const ParsedStatement& s, const Head& head, const Table& table) const {
+  if (!ChangeClauses::fits(s, head.dml)) return std::unexpected(refusal_without_tree(s));  // a pass has made it too high
   const Staging staging = staging_of(s, head, table);
   if (auto ready = stages_.prepare(table.name, staging.claims); !ready) return refuse(ready.error());
   const Replacements changes = for_read_tables(s, true);

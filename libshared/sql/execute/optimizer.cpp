@@ -38,8 +38,10 @@ void Optimizer::choose(Plan& plan, const Run& run) {
   if (defines || (plan.variants && plan.variants->tables().empty())) return;
   const VisibleRelations known = names();
   const optimize::Connection connection{db_, tables_, functions_, known};
-  if (!plan.variants)
+  if (!plan.variants) {
     plan.variants = std::make_shared<optimize::PlanVariants>(connection, queries_of(plan), plan.changes(), plan.report_query());
+    plan.drop_statements();
+  }
   update_statistics(*plan.variants, run);
   plan.variants->choose(connection, run.parameters);
 }

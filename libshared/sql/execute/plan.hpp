@@ -211,7 +211,7 @@ struct Plan {
   /// True if it changes temporary objects, and nothing else.
   bool is_temporary() const { return as<TemporaryChangePlan>() != nullptr || as<TemporaryDdlPlan>() != nullptr; }
   bool is_busy() const;
-  /// Frees the trees that its queries hold for the optimizer, which a statement by key seldom meets.
+  /// Frees the trees that its queries hold for the optimizer, which would then parse their texts.
   void drop_statements();
   /// Of the rows that an UPDATE or DELETE finds (K5).
   env::LockMode lock_mode() const { return kind == StatementKind::erase ? env::LockMode::update : env::LockMode::no_key_update; }

@@ -82,7 +82,15 @@ SqlResult<std::shared_ptr<Plan>> Preparer::make_checked(const ParsedStatement& s
     made->clearance.audited = privileges_.authorizer().used(s, schema, schema->access->audited, work_.planner().view_paths());
   auto plan = std::make_shared<Plan>(*std::move(made));
   work_.planner().keep(s.text, plan);
+  limit_trees(plan);
   return plan;
+}
+
+/// A plan holds trees until its first run, which may never come. They take far more memory than the cache counts for it.
+void Preparer::limit_trees(const std::shared_ptr<Plan>& made) {
+  if (made->by_key() != nullptr) return made->drop_statements();
+  std::ranges::rotate(latest_, latest_.begin() + 1);
+  if (const auto oldest = std::exchange(latest_.back(), made).lock()) oldest->drop_statements();
 }
 
 SqlResult<Plan> Preparer::make_unchecked(const ParsedStatement& s) {
@@ -98,7 +106,6 @@ SqlResult<Plan> Preparer::make_unchecked(const ParsedStatement& s) {
   }
   if (!made) return made;
   made->forms = forms;
-  if (made->by_key() != nullptr) made->drop_statements();
   const ViewPath* const path = path_of_target(s, work_.planner().view_paths());
   if (path != nullptr && path->has_check && made->changes() && !made->columns.empty()) made->columns.pop_back();
   return made;

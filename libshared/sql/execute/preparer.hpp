@@ -1,6 +1,7 @@
 // From a client's statement to a plan that the role may run, with the values of its parameters.
 #pragma once
 
+#include <array>
 #include <memory>
 #include <optional>
 #include <span>
@@ -46,6 +47,7 @@ class Preparer {
   SqlResult<Plan> make_with_policies(const ParsedStatement& s, SqlError refusal);
   SqlResult<BoundPlan> bind_new(const ParsedStatement& s, std::span<const Parameter> parameters);
   std::optional<BoundPlan> bind_literals(const ParsedStatement& s);
+  void limit_trees(const std::shared_ptr<Plan>& made);
 
   const SessionSettings& settings_;
   Workspace& work_;
@@ -53,7 +55,8 @@ class Preparer {
   CallStack& stack_;
   const ChangeCounters& counters_;
   Privileges& privileges_;
-  Query to_real_;  // reads a literal as SQLite does
+  Query to_real_;                              // reads a literal as SQLite does
+  std::array<std::weak_ptr<Plan>, 8> latest_;  // the only ones that may still hold trees
 };
 
 }  // namespace ddb::sql

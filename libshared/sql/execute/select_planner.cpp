@@ -71,7 +71,8 @@ SelectPlan SelectPlanner::ways_of(const ParsedStatement& s, const Plan& plan) {
     ways.totals = TotalsQuery::prepare(db_, *std::move(totals), plan.main.columns());
   if (ways.totals) ++next_totals_;
   auto first = first_rows_of(s, schema_);
-  auto constants = first && !temporary_.owns({}, first->table->name) ? Query::prepare(db_, first->constants, true) : Query{};
+  auto constants =
+      first && !temporary_.owns({}, first->table->name) ? Query::prepare_declared(db_, first->constants, true) : Query{};
   if (constants && *constants) ways.first = std::make_unique<FirstQuery>(*std::move(first), *std::move(constants));
   return ways;
 }

@@ -14,19 +14,18 @@ void Constants::bind(std::span<const ValueView> parameters) {
   ++run_;
 }
 
-Constants::Probe* Constants::probe_of(std::string_view expression) {
+Constants::Probe* Constants::probe_of(std::string_view expression, const ParsedStatement* s, TokenSpan tokens) {
   constexpr size_t probes_max = 128;
   if (const auto known = probes_.find(expression); known != probes_.end()) return &known->second;
   if (probes_.size() >= probes_max) return nullptr;
   Probe& probe = probes_[std::string{expression}];
-  const ParsedStatement s = parse_statement(expression);
-  if (s.tokens.size() == 1 && expression.starts_with('?')) {
+  if (tokens.last == tokens.first + 1 && expression.starts_with('?')) {
     std::from_chars(expression.data() + 1, expression.data() + expression.size(), probe.parameter);
     return &probe;
   }
-  probe.value = literal(s, {0, s.tokens.size()}, [](std::string_view) { return 0.0; });
+  if (s != nullptr) probe.value = literal(*s, tokens, [](std::string_view) { return 0.0; });
   if (probe.value && std::holds_alternative<double>(*probe.value)) probe.value.reset();  // SQLite rounds in its own way
-  if (!probe.value) probe.query = Query::prepare(db_, fmt::format("SELECT {}", expression), true).value_or(Query{});
+  if (!probe.value) probe.query = Query::prepare_declared(db_, fmt::format("SELECT {}", expression), true).value_or(Query{});
   return &probe;
 }
 
@@ -58,9 +57,25 @@ bool Constants::holds(const Guard& guard) {
 }
 
 std::optional<double> Constants::measure(const std::vector<std::string_view>& expressions, Measuring measuring) {
-  Guard guard{{}, std::move(measuring), std::nullopt};
-  for (const std::string_view expression : expressions)
-    if (guard.probes.emplace_back(probe_of(expression)) == nullptr) return std::nullopt;
+  std::vector<Probe*> probes;
+  for (const std::string_view expression : expressions) {
+    const ParsedStatement s = parse_statement(expression);
+    probes.push_back(probe_of(expression, &s, s.all()));
+  }
+  return measure_probes(std::move(probes), std::move(measuring));
+}
+
+std::optional<double> Constants::measure(const ParsedStatement& s, const std::vector<const SyntaxNode*>& expressions,
+                                         Measuring measuring) {
+  std::vector<Probe*> probes;
+  probes.reserve(expressions.size());
+  for (const SyntaxNode* const node : expressions) probes.push_back(probe_of(s.cut(node->span), &s, node->span));
+  return measure_probes(std::move(probes), std::move(measuring));
+}
+
+std::optional<double> Constants::measure_probes(std::vector<Probe*> probes, Measuring measuring) {
+  if (std::ranges::contains(probes, nullptr)) return std::nullopt;
+  Guard guard{std::move(probes), std::move(measuring), std::nullopt};
   const auto measured = evaluate(guard);
   if (measured) guard.rank = measured->rank;
   const auto varies = [](const Probe* probe) { return probe->parameter > 0 || probe->query; };
@@ -76,9 +91,9 @@ bool Constants::are_identical(std::string_view one, std::string_view other) {
 }
 
 std::optional<bool> Constants::truth(std::string_view condition) {
-  const auto holds = measure({fmt::format("CASE WHEN {} THEN 1 END", condition)}, [](std::span<const ValueView> values) {
-    return codec::is_null(values.front()) ? Measure{0, 0} : Measure{1, 1};
-  });
+  const auto holds = measure_probes(
+      {probe_of(fmt::format("CASE WHEN {} THEN 1 END", condition))},
+      [](std::span<const ValueView> values) { return codec::is_null(values.front()) ? Measure{0, 0} : Measure{1, 1}; });
   return holds ? std::optional{*holds > 0} : std::nullopt;
 }
 

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::sql::optimize {
@@ -40,6 +41,8 @@ class Constants {
   void bind(std::span<const ValueView> parameters);
   /// The expressions must have no effects. nullopt also if one fails, or if the statement has too many.
   std::optional<double> measure(const std::vector<std::string_view>& expressions, Measuring measuring);
+  /// The same for nodes of a statement.
+  std::optional<double> measure(const ParsedStatement& s, const std::vector<const SyntaxNode*>& expressions, Measuring measuring);
   /// As WHERE takes it: NULL is false.
   std::optional<bool> truth(std::string_view condition);
   /// They have the same type and value.
@@ -57,7 +60,9 @@ class Constants {
     uint64_t run = 0;  // in which the query gave the value
   };
 
-  Probe* probe_of(std::string_view expression);
+  /// `tokens`: of the expression within `s`. Without `s`, SQLite evaluates it in any case.
+  Probe* probe_of(std::string_view expression, const ParsedStatement* s = nullptr, TokenSpan tokens = {});
+  std::optional<double> measure_probes(std::vector<Probe*> probes, Measuring measuring);
   std::optional<ValueView> value_of(Probe& probe);
   std::optional<Measure> evaluate(const Guard& guard);
 

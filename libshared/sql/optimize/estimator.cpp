@@ -257,12 +257,8 @@ double Estimator::equal_share(const StoredColumn& column, const std::vector<cons
   const double average = std::min(static_cast<double>(values.size()) * average_share(column), 1.0);
   const auto sampled = distribution(column);
   if (!sampled || sampled->common.empty() || values.size() > listed_values_max) return average;
-  std::vector<std::string_view> texts;
-  for (const SyntaxNode* const value : values) {
-    if (!facts_.is_constant(value)) return average;
-    texts.push_back(s_.cut(value->span));
-  }
-  return constants_.measure(texts, measuring_equal_share(sampled, compared_affinity(column))).value_or(average);
+  if (!std::ranges::all_of(values, [&](const SyntaxNode* value) { return facts_.is_constant(value); })) return average;
+  return constants_.measure(s_, values, measuring_equal_share(sampled, compared_affinity(column))).value_or(average);
 }
 
 double Estimator::list_share(const StoredColumn& column, const SyntaxNode& list) {
@@ -283,14 +279,14 @@ double Estimator::range_share(const Bounds& bounds) {
   const bool has_lower = bounds.lower != nullptr, has_upper = bounds.upper != nullptr;
   const double guess = has_lower && has_upper ? guessed::two_bounds : guessed::one_bound;
   const auto sampled = distribution(bounds.column);
-  std::vector<std::string_view> texts;
+  std::vector<const SyntaxNode*> values;
   for (const SyntaxNode* const bound : {bounds.lower, bounds.upper}) {
     if (bound == nullptr) continue;
     if (!sampled || !facts_.is_constant(bound)) return guess;
-    texts.push_back(s_.cut(bound->span));
+    values.push_back(bound);
   }
   const auto measuring = measuring_range_share(sampled, compared_affinity(bounds.column), has_lower, has_upper);
-  return constants_.measure(texts, measuring).value_or(guess);
+  return constants_.measure(s_, values, measuring).value_or(guess);
 }
 
 std::optional<double> Estimator::limit_of(const Block& block) {
@@ -309,7 +305,8 @@ std::optional<double> Estimator::limit_of(const Block& block) {
     }
     return ranked(std::max(rows, 1.0));
   };
-  return constants_.measure({s_.cut(block.limit->span), block.offset == nullptr ? "0" : s_.cut(block.offset->span)}, measuring);
+  return constants_.measure(s_, block.offset == nullptr ? std::vector{block.limit} : std::vector{block.limit, block.offset},
+                            measuring);
 }
 
 bool Estimator::add_order_hint(const Block& block) {

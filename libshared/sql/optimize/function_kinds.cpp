@@ -16,7 +16,7 @@ namespace {
 std::optional<FunctionKind> listed_kind(sqlite3* db, const std::string& name, int64_t arguments) {
   constexpr int name_at = 0, type_at = 2, arguments_at = 4, flags_at = 5;
   std::optional<FunctionKind> exact, variadic;
-  const auto list = Query::prepare(db, "PRAGMA function_list");
+  const auto list = Query::prepare_declared(db, "PRAGMA function_list");
   while (list && *list && list->step() == SQLITE_ROW) {
     const int64_t takes = list->integer(arguments_at);
     if ((takes >= 0 && takes != arguments) || !equal_nocase(list->text(name_at), name)) continue;

@@ -152,7 +152,7 @@ bool PlanVariants::prepare(const Connection& connection, const std::vector<State
   for (size_t i = 0; i < rewritten.size(); ++i) {
     connection.tables.use_hints(variant.hints[i]);
     auto query = rewritten[i] ? Query::prepare(connection.db, *rewritten[i], true)
-                              : Query::prepare(connection.db, slots_[i].written, true);
+                              : Query::prepare_declared(connection.db, slots_[i].written, true);
     connection.tables.use_hints(nullptr);
     if (!query || query->columns() != slots_[i].query->columns()) return false;
     queries.push_back(*std::move(query));

@@ -78,7 +78,9 @@ class SyntaxParser : TokenCursor {
 
   // Names. These return the token.
 
-  size_t take_name() { return at_name() ? at_++ : (give_up(), no_token); }
+  /// The head of a change (head.hpp) ends its clauses at these keywords, and the tree has to agree with it.
+  bool begins_clause() const { return is_any({"SET", "FROM", "WHERE", "RETURNING", "ORDER", "LIMIT", "ON"}); }
+  size_t take_name() { return at_name() && !begins_clause() ? at_++ : (give_up(), no_token); }
   size_t take_qualified_name() {
     size_t last = take_name();
     while (accept_symbol(".")) last = take_name();
@@ -381,7 +383,7 @@ class SyntaxParser : TokenCursor {
   void operand() {
     const Start start = open();
     if (symbol("(")) return begins_query(1) ? subquery() : parentheses();
-    if (!more() || s_.tokens[at_].kind == TokenKind::symbol || is_any({";", "SELECT", "FROM", "WHERE"})) return give_up();
+    if (!more() || s_.tokens[at_].kind == TokenKind::symbol || is_any({";", "SELECT"}) || begins_clause()) return give_up();
     if (accept("EXISTS")) return subquery(), close(start, NodeKind::exists);
     if (accept("CASE")) return cases(), close(start, NodeKind::cases);
     if (accept("CAST")) return cast(), close(start, NodeKind::cast);

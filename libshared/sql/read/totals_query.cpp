@@ -39,12 +39,12 @@ std::unique_ptr<TotalsQuery> TotalsQuery::prepare(sqlite3* db, Totals totals, in
   const auto answers = [from = query.get()]() -> Result<std::shared_ptr<const ListRows>> { return from->rows_; };
   if (register_list_table(db, parts.name, parts.declaration, answers) != SQLITE_OK) return nullptr;
   auto probe = Query::prepare(db, std::move(query->totals_.probe));
-  auto merge = Query::prepare(db, parts.merge, true);
+  auto merge = Query::prepare_declared(db, parts.merge, true);
   if (!probe || !merge || merge->columns() != columns) return nullptr;
   query->probe_ = *std::move(probe);
   query->merge_ = *std::move(merge);
   if (parts.constants.empty()) return query;
-  auto constants = Query::prepare(db, parts.constants, true);
+  auto constants = Query::prepare_declared(db, parts.constants, true);
   if (!constants) return nullptr;
   query->constants_ = *std::move(constants);
   return query;

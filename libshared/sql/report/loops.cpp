@@ -45,7 +45,8 @@ Loops loops_of(const Query& query, ReadTables& tables) {
     offered.emplace_back(&table, plan);
     return std::to_string(offered.size());
   });
-  const auto program = Query::prepare(sqlite3_db_handle(query.get()), std::string{"EXPLAIN "} + sqlite3_sql(query.get()));
+  const auto program =
+      Query::prepare_declared(sqlite3_db_handle(query.get()), std::string{"EXPLAIN "} + sqlite3_sql(query.get()));
   tables.label_plans({});
   if (!program) return {};
   Loops all;

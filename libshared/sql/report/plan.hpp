@@ -10,6 +10,7 @@
 #include "batch/hash_join.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/report/scalar.hpp"
+#include "sql/tree/statement_writer.hpp"
 
 namespace ddb::sql::report {
 
@@ -145,6 +146,7 @@ struct Step {
 struct Report {
   std::vector<Step> steps{};            // they run in this order: constants and subqueries may read the outputs of earlier ones
   std::string remainder{};              // the whole statement, over their outputs
+  StatementPtr remainder_tree{};        // the same, until it is prepared
   std::vector<std::string> refusals{};  // why other SELECTs of large tables have no step
 };
 

@@ -45,7 +45,8 @@ class StatementPlanner {
     if (const char* const why = obstacle()) return std::unexpected(why);
     visit(*s_.tree().root());
     if (report_.steps.empty()) return std::unexpected(first_refusal_.empty() ? "it reads no table" : first_refusal_);
-    report_.remainder = print(replacements_.of(*s_.tree().root()));
+    report_.remainder_tree = lay_out(replacements_.of(*s_.tree().root()));
+    report_.remainder = report_.remainder_tree->text;
     return std::move(report_);
   }
 

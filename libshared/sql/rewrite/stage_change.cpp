@@ -138,7 +138,7 @@ class StageChange {
 
   /// The load takes its copies before any clause is changed for the stage.
   RowLoad search(const LoadedOnce& once) {
-    const bool searches = clauses_.from == nullptr && searches_text(s_, head_.where, table_);
+    const bool searches = clauses_.from == nullptr && clauses_.where != nullptr && searches_text(s_, head_.where, table_);
     const auto chosen = ChosenChange::of(s_, clauses_, table_, once, changes_);
     RowLoad load{load_query(chosen ? &*chosen : nullptr), chosen.has_value()};
     require_all_columns();

@@ -41,7 +41,7 @@ RewrittenTrigger rewrite_trigger(std::string_view sql, const Schema& schema) {
 
 RewrittenTrigger rewrite_trigger(const ParsedStatement& s, const Schema& schema,
                                  const std::function<LoadedOnce(const DmlHead&)>& once) {
-  RewrittenTrigger out{std::string{s.text}, {}, {}, {}};
+  RewrittenTrigger out{R"(SELECT * FROM "a trigger is nested too deeply")", {}, {}, {}};
   const SyntaxNode* const definition = s.tree().root();
   if (definition == nullptr) return out;
   const TriggerHead trigger = parse_trigger(s);

@@ -16,7 +16,7 @@ struct RewrittenTrigger {
   std::vector<std::string> views;  // that its body changes
 };
 
-/// Of a CREATE TRIGGER that SQLite accepts. One without a tree stays as it is, and SQLite refuses that for a read table.
+/// Of a CREATE TRIGGER that SQLite accepts. For one without a tree, the text is a query that fails.
 RewrittenTrigger rewrite_trigger(std::string_view sql, const Schema& schema);
 /// `once` is asked about each change of the body.
 RewrittenTrigger rewrite_trigger(const ParsedStatement& s, const Schema& schema,

@@ -12,9 +12,15 @@ namespace ddb::sql {
 
 void Query::Finalize::operator()(sqlite3_stmt* stmt) const { sqlite3_finalize(stmt); }
 
-Result<Query> Query::prepare(sqlite3* db, std::string_view sql, bool keep) { return prepare(db, sql, nullptr, keep); }
+Result<Query> Query::prepare(sqlite3* db, std::string_view sql, bool keep) {
+  const UndividedCall within_sqlite;
+  return PrepareHook::run(db, sql).and_then([&] { return prepare_declared(db, sql, keep); });
+}
 
-Result<Query> Query::prepare(sqlite3* db, const ParsedStatement& s, bool keep) { return prepare(db, s.text, &s, keep); }
+Result<Query> Query::prepare(sqlite3* db, const ParsedStatement& s, bool keep) {
+  const UndividedCall within_sqlite;
+  return PrepareHook::run(db, s.text, &s).and_then([&] { return prepare_declared(db, s.text, keep); });
+}
 
 Result<Query> Query::prepare(sqlite3* db, std::shared_ptr<const ParsedStatement> s) {
   auto query = prepare(db, *s, true);
@@ -22,12 +28,11 @@ Result<Query> Query::prepare(sqlite3* db, std::shared_ptr<const ParsedStatement>
   return query;
 }
 
-Result<Query> Query::prepare(sqlite3* db, std::string_view sql, const ParsedStatement* parsed, bool keep) {
+Result<Query> Query::prepare_declared(sqlite3* db, std::string_view sql, bool keep) {
   constexpr size_t short_bytes = 1000;
   std::string plain;
   if (sql.size() > short_bytes) sql = plain = unnumbered(std::string{sql});
   const UndividedCall within_sqlite;
-  if (auto declared = PrepareHook::run(db, sql, parsed); !declared) return std::unexpected(declared.error());
   sqlite3_stmt* stmt = nullptr;
   const int rc = prepare_with_library(db, sql, keep ? SQLITE_PREPARE_PERSISTENT : 0, &stmt);
   if (rc != SQLITE_OK) return std::unexpected(sqlite_error(db));

@@ -24,6 +24,8 @@ class Query {
   static Result<Query> prepare(sqlite3* db, std::string_view sql, bool keep = false);
   /// The same without a run of the lexer.
   static Result<Query> prepare(sqlite3* db, const ParsedStatement& s, bool keep = false);
+  /// For a text that names only relations which an earlier one has named, so that the hook (prepare_hook.hpp) need not read it.
+  static Result<Query> prepare_declared(sqlite3* db, std::string_view sql, bool keep = false);
   /// For a query that is run often, and that the optimizer is to see. If it has a FROM, it holds the statement until take_statement().
   static Result<Query> prepare(sqlite3* db, std::shared_ptr<const ParsedStatement> s);
   /// nullptr: it holds none.
@@ -51,7 +53,6 @@ class Query {
     void operator()(sqlite3_stmt* stmt) const;
   };
   explicit Query(sqlite3_stmt* stmt) : stmt_{stmt} {}
-  static Result<Query> prepare(sqlite3* db, std::string_view sql, const ParsedStatement* parsed, bool keep);
   std::unique_ptr<sqlite3_stmt, Finalize> stmt_;
   std::shared_ptr<const ParsedStatement> statement_;
 };

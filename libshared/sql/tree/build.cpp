@@ -120,11 +120,9 @@ Subtree column(std::string_view label, std::string_view name) {
 }
 
 Subtree prefix(std::string_view symbol, Subtree operand) {
-  return Node{NodeKind::unary, symbol == "NOT" ? Precedence::nots : Precedence::sign}
-      .put(symbol)
-      .mark()
-      .operand(std::move(operand))
-      .done();
+  Node node{NodeKind::unary, symbol == "NOT" ? Precedence::nots : Precedence::sign};
+  node.put(symbol).mark();
+  return (symbol == "NOT" ? node : node.touch()).operand(std::move(operand)).done();
 }
 
 Subtree opaque(const Subtree& operand) { return prefix("+", operand); }

@@ -30,10 +30,12 @@ class Replacements {
 
   // Nodes.
 
-  /// The node and all changes below it give way to the subtree, which gets parentheses if its place needs them.
+  /// The node, its wrappers and all changes below it give way to the subtree, which gets parentheses if its place needs them.
   void replace(const SyntaxNode& node, Subtree subtree) { replace_by_list(node, {std::move(subtree)}); }
   /// The same for an item of a list or a step of a trigger, which gives way to several.
   void replace_by_list(const SyntaxNode& item, std::vector<Subtree> subtrees);
+  /// As replace(), but the wrappers stay, and go around the subtree.
+  void substitute(const SyntaxNode& node, Subtree subtree) { change(node).instead = std::vector{std::move(subtree)}; }
   /// The node gives way to what the function makes of it. Later wrappers go around earlier ones.
   void wrap(const SyntaxNode& node, Wrapper wrapper);
   /// Takes a clause out of its query or change, with its keywords.

@@ -124,8 +124,10 @@ class ValueSetter {
     const Subtree source = build::query({.results = build::columns(columns),
                                          .from = build::from(build::subquery(build::query(std::move(rows))), "NEW"),
                                          .where = build::integer(1)});
-    changes_.splice(clauses_.change, {clauses_.end_of_target, head_.source.last},
-                    {build::symbol("("), {.child = build::names(columns), .gap = {}}, build::symbol(")"), {.child = source}});
+    changes_.splice(
+        clauses_.change,
+        {clauses_.end_of_target, clauses_.source != nullptr ? clauses_.source->span.last : clauses_.end_of_target + 2},
+        {build::symbol("("), {.child = build::names(columns), .gap = {}}, build::symbol(")"), {.child = source}});
     has_set_any_ = true;
   }
 

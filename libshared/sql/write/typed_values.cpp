@@ -24,15 +24,15 @@ namespace ddb::sql {
 namespace {
 
 /// The arguments of pg_typed() behind the value; none if the column converts nothing.
-using TypedCall = std::vector<std::string>;
+using TypedCall = build::Subtrees;
 
 TypedCall typed_call(const Table& table, const Column* column) {
   if (column == nullptr || !conversion_for(table, *column, nullptr)) return {};
-  return {std::string{type_of_column(table, *column)}, column->name};
+  return {build::text(type_of_column(table, *column)), build::text(column->name)};
 }
 
 Subtree converted(const Subtree& value, const TypedCall& call) {
-  return call.empty() ? value : build::call(typed_function, {value, build::text(call[0]), build::text(call[1])});
+  return call.empty() ? value : build::call(typed_function, {value, call[0], call[1]});
 }
 
 /// Adds the conversions of one change. It leaves malformed parts for SQLite to refuse.
@@ -102,7 +102,7 @@ class ValueWrapper {
 
 std::string typed_value(const Table& table, const Column& column, const std::string& value) {
   const TypedCall call = typed_call(table, is_typed(table) ? &column : nullptr);
-  return call.empty() ? value : fmt::format(" {}({}, {}, {})", typed_function, value, quote_text(call[0]), quote_text(call[1]));
+  return call.empty() ? value : fmt::format(" {}({}, {}, {})", typed_function, value, print(call[0]), print(call[1]));
 }
 
 StatementPtr with_typed_values(const ParsedStatement& s, const DmlHead& change, const Table& table) {

@@ -413,6 +413,7 @@ class Printer {
     const Start start = writer_.open();
     for (std::string_view before = select.recursive ? "WITH RECURSIVE " : "WITH "; const Common& part : select.with) {
       put(std::exchange(before, ", "));
+      if (part.query->change) writer_.opaque({});  // SQLite never sees it there
       const Start own = writer_.open();
       head(part), put("(", *part.query, ")"), close(own, NodeKind::common_table, own.token);
     }
@@ -477,10 +478,11 @@ class Printer {
     const Start start = writer_.open();
     for (const From& from : select.from) {
       const bool is_first = &from == select.from.data();
-      if (!is_first)
-        from.shape != From::Shape::join&& from.join == From::Join::cross ? join_words(from.join, false)
-                                                                         : node(NodeKind::join, ", ");
-      !is_first&& has_right_join(from) ? source(from, nullptr) : sources(from);  // to SQLite a comma is a join like the others
+      const bool is_cross = from.shape != From::Shape::join && from.join == From::Join::cross;
+      if (!is_first && is_cross) join_words(from.join, false);
+      if (!is_first && !is_cross) node(NodeKind::join, ", ");
+      if (!is_first && has_right_join(from)) source(from, nullptr);  // to SQLite a comma is a join like the others
+      else sources(from);
     }
     if (!select.from.empty()) close(start, NodeKind::from);
     clause(" WHERE ", NodeKind::where, select.where);

@@ -124,7 +124,7 @@ TEST_CASE("tree: clauses, results and aliases come and go, and what is untouched
   const StatementPtr made = changes.statement();
   CHECK(parse_counts.lexer_runs == before.lexer_runs);
   CHECK(parse_counts.syntax_trees == before.syntax_trees);
-  CHECK(checked(made) == R"(SELECT a  +  1 AS "next" /* one */, "v"."a", "v"."b", min(b), - 1 FROM (SELECT * FROM "t") AS "v")"
+  CHECK(checked(made) == R"(SELECT a  +  1 AS "next" /* one */, "v"."a", "v"."b", min(b), -1 FROM (SELECT * FROM "t") AS "v")"
                          R"( WHERE "c" AND (a OR b))");
 }
 
@@ -147,7 +147,7 @@ TEST_CASE("tree: a wrapper sees the changes below its node, also later ones") {
   changes.wrap(sum, [](const Subtree& own) { return call("f", {own, own}); });
   changes.rename(sum[0].token, "x");
   changes.wrap(both[1], [](const Subtree& own) { return all_of({own, integer(1)}); });
-  CHECK(checked(changes.statement()) == R"(SELECT f(+ ("x"+b), + ("x"+b)) FROM t WHERE c AND d AND 1)");
+  CHECK(checked(changes.statement()) == R"(SELECT f(+("x"+b), +("x"+b)) FROM t WHERE c AND d AND 1)");
 }
 
 TEST_CASE("tree: a pattern takes operands, lists, tables and names") {
