@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "pg/depend/policy_binder.hpp"
 #include "pg/execute/read_statement.hpp"
 #include "pg/function/call.hpp"
 #include "pg/function/library.hpp"
@@ -278,6 +279,7 @@ void ddb::pg::share_functions() {
     sqlite3_create_function_v2(db, std::string{name}.c_str(), -1, SQLITE_UTF8 | SQLITE_DETERMINISTIC | SQLITE_INNOCUOUS, nullptr,
                                routines::PrivateHost::compute, nullptr, nullptr, nullptr);
   });
+  sql::use_policy_binders(depend::policy_binder);
   sql::use_column_types(column_types);
   sql::use_type_orders(TypeOrder::for_keys);
   sql::use_routines(

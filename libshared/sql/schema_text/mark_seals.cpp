@@ -6,6 +6,7 @@
 #include "sql/parse/foreign_messages.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/marks.hpp"
+#include "sql/schema_text/policy_lookalike.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::sql {
@@ -91,7 +92,15 @@ std::string with_edited_gaps(std::string_view statement, GapEditor edit, bool is
 
 }  // namespace
 
-std::string with_seals(std::string_view statement) { return with_edited_gaps(statement, seal_gap); }
+std::string with_seals(std::string_view statement) {
+  std::string sealed = with_edited_gaps(statement, seal_gap);
+  Lexer head{sealed};
+  const Token verb = head.next(), kind = head.next();
+  const bool is_trigger = equal_nocase(std::string_view{sealed}.substr(kind.offset, kind.size), "TRIGGER");
+  if (is_trigger && is_unsealed_policy_lookalike(parse_statement(sealed)))
+    sealed.insert(verb.end(), " " + std::string{mark_seal});
+  return sealed;
+}
 
 std::string without_seals(std::string_view statement) {
   return statement.contains(mark_seal) ? with_edited_gaps(statement, unseal_gap) : std::string{statement};

@@ -17,10 +17,12 @@ std::optional<ColumnRename> ColumnRename::of(const ParsedStatement& s) {
 PolicyNames::PolicyNames(const Schema& schema, const Policy& policy, std::string_view conditions)
     : text_{to_lower(conditions)}, own_table_{policy.table} {
   const auto is_named = [&](const auto& view) { return has(view.second.identity.name); };
-  sees_any_table_ = !schema.tables.contains(policy.table) || std::ranges::any_of(schema.views, is_named);
+  sees_any_table_ = !schema.tables.contains(policy.table) || std::ranges::any_of(schema.views, is_named) ||
+                    (has_subquery() && !schema.routines.empty());
 }
 
 bool PolicyNames::has(std::string_view name) const {
+  if (text_.contains("u&\"")) return true;  // such a name may be spelled with escapes
   const std::string quoted = to_lower(quote_name(name)), word = quoted.substr(1, quoted.size() - 2);
   const auto continues_word = [&](size_t at) {
     const char c = at < text_.size() ? text_[at] : ' ';

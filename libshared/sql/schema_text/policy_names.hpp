@@ -1,5 +1,5 @@
-// Which tables and columns a policy may name. Its conditions are texts in PostgreSQL's dialect, so only that layer can make them follow
-// a rename. The others refuse one, because the old name could come to mean another column, and so show other rows.
+// Which tables and columns a policy may name, judged by the words of its text. That serves where binding it does not
+// (../schema/policy_meaning.hpp).
 #pragma once
 
 #include <optional>
@@ -25,6 +25,7 @@ class PolicyNames {
   /// `conditions`: one or both of the policy's.
   PolicyNames(const Schema& schema, const Policy& policy, std::string_view conditions);
 
+  bool has_subquery() const { return has("select") || has("table"); }
   bool has_table(const Table& table) const { return has(table.identity.name); }
   bool has_column(const Table& table, std::string_view column) const {
     return has(column) && (sees_any_table_ || table.id == own_table_ || has_table(table));
@@ -35,7 +36,7 @@ class PolicyNames {
 
   std::string text_;  // in lower case
   uint64_t own_table_;
-  bool sees_any_table_ = false;  // through a view, or as a partition's policy
+  bool sees_any_table_ = false;  // through a view or a function, or as a partition's policy
 };
 
 }  // namespace ddb::sql

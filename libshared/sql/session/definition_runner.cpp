@@ -9,8 +9,9 @@
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/change/add_primary_key.hpp"
 #include "sql/read/virtual_table.hpp"
+#include "sql/schema/policy_meaning.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
-#include "sql/schema_text/policy_names.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/stored_names.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
@@ -40,19 +41,14 @@ const Table* table_extended_by(const ParsedStatement& s, const Schema& schema) {
   return query != nullptr ? schema.find_table(query->table) : nullptr;
 }
 
-/// Refuses to rename a column if a policy may have its old name, or mean another column by its new one.
-SqlResult<void> check_policies_of_rename(const ParsedStatement& s, const Table& table, const Schema& schema) {
-  const auto rename = ColumnRename::of(s);
-  if (!rename || table.find_column(rename->from) == nullptr) return {};
-  for (const auto& [id, policy] : schema.policies) {
-    const PolicyNames names{schema, policy, policy.visible + " " + policy.check};
-    if (names.has_column(table, rename->from) || names.has_column(table, rename->to))
-      return std::unexpected(
-          to_sql_error({SqlState::feature_not_supported,
-                        fmt::format("policy {} would not follow the rename of {}.{}", policy.name, table.name, rename->from),
-                        "rename it with psql"}));
-  }
-  return {};
+/// PostgreSQL's clients have made their policies follow a change before it comes here.
+Result<std::vector<Restatement>> policy_texts_for(const ParsedStatement& s, const Schema& schema, const SessionOptions& options) {
+  if (options.policies != nullptr) return {};
+  const auto policies = policies_to_qualify(s, schema);
+  if (!policies) return std::unexpected(policies.error());
+  std::vector<Restatement> out;
+  for (const Policy& policy : *policies) out.push_back({policy.id, as_trigger(policy, schema).sql});
+  return out;
 }
 
 /// The shell's .schema shows them among the user's.
@@ -160,11 +156,20 @@ Executed DefinitionRunner::define(const ParsedStatement& s, std::span<const Para
   if (auto may = block_.check_writable(); !may) return std::unexpected(may.error());
   if (auto error = virtual_table(s)) return std::unexpected(to_sql_error(*std::move(error)));
   if (creates_table_of_sqlite(s)) return result_of(s);
-  const auto locked = lock(s);
+  auto locked = lock(s);
   if (!locked) return std::unexpected(locked.error());
   if (block_.is_open()) editor_.forget_marks();
   if (auto checked = check_form(s); !checked) return std::unexpected(checked.error());
   block_.log().give_up();
+
+  const auto policies = policy_texts_for(s, *txn_.present_schema(), settings_.options);
+  if (!policies) return refuse(policies.error());
+  if (!policies->empty() && !block_.is_open()) {
+    locked->reset();  // the transaction takes the lock itself
+    return commands_.atomically([&] { return define(s, parameters); });
+  }
+  if (!policies->empty())
+    if (auto qualified = restate(*policies); !qualified) return std::unexpected(qualified.error());
 
   const auto schema = txn_.present_schema();
   const std::string_view ddl = s.cut({0, s.tokens.size()});
@@ -219,8 +224,6 @@ SqlResult<void> DefinitionRunner::check_form(const ParsedStatement& s) const {
     return std::unexpected(to_sql_error(
         {SqlState::dependent_objects_still_exist,
          fmt::format("cannot drop sequence {}: the DEFAULT of {} draws from it", dropped->name, column), "drop that first"}));
-  if (altered != nullptr && settings_.options.policies == nullptr)
-    if (auto may = check_policies_of_rename(s, *altered, *schema); !may) return may;
   if (altered != nullptr)
     if (auto may = check_beside_postponed(s, *altered); !may) return may;
   // ALTER has forms that SQLite does not know.

@@ -8,6 +8,7 @@
 #include "sql/parse/statement.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/schema_text/key_order_text.hpp"
+#include "sql/schema_text/policy_lookalike.hpp"
 #include "sql/session/outdated_statement.hpp"
 #include "sql/session/pragma.hpp"
 #include "sql/session/pragma_columns.hpp"
@@ -170,7 +171,12 @@ Executed Dispatcher::dispatch_definition(const ParsedStatement& s, std::span<con
   const auto [text, warning] = is_screened() && s.head.kind != StatementKind::drop
                                    ? screen_.screen(s.text, block_.is_open())
                                    : CommentScreen::Definition{.text = without_seals(s.text), .warning = ""};
+  const bool is_of_client = is_screened() || settings_.options.policies != nullptr;
+  const auto spelled =
+      is_of_client && s.head.tag == "CREATE TRIGGER" ? check_policy_spelling(s, *txn_.present_schema()) : Result<void>{};
+  if (!spelled && !screen_.takes_unsealed_marks(block_.is_open())) return refuse(spelled.error());
   auto defined = text == s.text ? define(s, parameters) : define(parse_statement(text), parameters);
+  if (defined && !spelled) defined->warnings.push_back(spelled.error().message);
   if (defined && !warning.empty()) defined->warnings.push_back(warning);
   if (!defined && text.size() != s.text.size()) defined.error().position.reset();  // it would be one in another text
   return defined;

@@ -64,13 +64,20 @@ TEST_CASE("difference: a migration that would change which rows a role sees is r
   CHECK(lines(between(before, rebuild + enabled + policy("name = current_user"))) == "");
 
   CHECK(refused(before, "ALTER TABLE person RENAME name TO login;")
-            .contains("policy own would not follow the rename of person.name"));
+            .contains("policy own on table person would not keep its meaning"));
   CHECK(between(before, "ALTER TABLE person RENAME name TO login; DROP TRIGGER p;" + policy("login = current_user"))
             .after.policies.size() == 2);
   CHECK(between(before, "ALTER TABLE person RENAME age TO years; ALTER TABLE team RENAME name TO title;").changes.size() == 2);
   const std::string reading = person + "CREATE TABLE team (name, size);" + enabled + policy("age IN (SELECT size FROM team)");
-  CHECK(refused(reading, "ALTER TABLE team RENAME size TO members;").contains("the rename of team.size"));
-  CHECK(refused(reading, "ALTER TABLE team RENAME TO crew;").contains("the rename of team"));
+  CHECK(refused(reading, "ALTER TABLE team RENAME size TO members;").contains("would not keep its meaning"));
+  CHECK(refused(reading, "ALTER TABLE team RENAME TO crew;").contains("would not keep its meaning"));
+  CHECK(refused(reading, "ALTER TABLE team ADD age;").contains("would not keep its meaning"));
+  CHECK(refused(reading, "ALTER TABLE team DROP size;").contains("would not keep its meaning"));
+  CHECK(between(reading, "ALTER TABLE team ADD city; ALTER TABLE team DROP name;").changes.size() == 2);
+
+  const std::string misspelled = "CREATE TRIGGER q AFTER update of row_security_note ON team BEGIN SELECT 'enabled'; END;";
+  CHECK(refused(before, misspelled).contains("trigger q looks like row-level security"));
+  CHECK(between(before + misspelled, "DROP TRIGGER q;" + misspelled).changes.empty());
 
   CHECK(refused(before, "ALTER TABLE person ADD row_security_note; ALTER TABLE person RENAME row_security_note TO n;")
             .contains("would end the row-level security of table person"));

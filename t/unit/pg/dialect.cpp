@@ -139,24 +139,3 @@ TEST_CASE("a DEFAULT in SQLite's dialect may be a name, or end in a line comment
   CHECK(rows(talk, "SELECT column_default FROM information_schema.columns WHERE table_name = 't' AND column_name = 'b'") ==
         "'a'::text");
 }
-
-TEST_CASE("only PostgreSQL's clients rename a column that a policy names") {
-  Talk talk;
-  REQUIRE(
-      does(talk,
-           "CREATE SCHEMA s; CREATE TABLE s.team (member text, size int); CREATE TABLE doc (owner text, editor text, size int)"));
-  REQUIRE(does(talk, "CREATE POLICY p ON doc USING (ARRAY[owner] <@ ARRAY(SELECT member FROM s.team))"));
-  const auto session = talk.memory.session();
-  for (const char* const rename : {"ALTER TABLE doc RENAME owner TO creator", "ALTER TABLE doc RENAME COLUMN [OWNER] TO creator",
-                                   "ALTER TABLE \"s.team\" RENAME member TO name"}) {
-    const auto done = session->execute(rename);
-    REQUIRE_MESSAGE(!done, rename);
-    CHECK(done.error().error.message.starts_with("policy p would not follow the rename of "));
-  }
-  CHECK(session->execute("ALTER TABLE doc RENAME COLUMN editor TO reader"));
-  REQUIRE(does(talk, "ALTER TABLE doc RENAME owner TO creator"));
-  CHECK(rows(talk, "SELECT qual FROM pg_policies").contains("creator"));
-  CHECK(!session->execute("ALTER TABLE \"s.team\" RENAME size TO creator"));
-  REQUIRE(does(talk, "ALTER TABLE doc RENAME `creator` TO maker"));
-  CHECK(rows(talk, "SELECT qual FROM pg_policies").contains("maker"));
-}
