@@ -126,8 +126,8 @@ class Dialect {
       } else if (action.verb == Verb::update_expressions) {
         changes.update_expressions();
       } else if (action.verb == Verb::rename_table) {
-        changes.pass("RENAME TO " +
-                     plain_name(beside(text_.schema(), changes.table.name, text_.name_at(text_.token_at(action.operand.begin)))));
+        const std::string name = beside(text_.schema(), changes.table.name, text_.name_at(text_.token_at(action.operand.begin)));
+        changes.pass("RENAME TO " + plain_name(name)).renamed_to = name;
       } else if (action.verb == Verb::other) {
         changes.pass(text_.words(part));
       } else {
@@ -139,10 +139,11 @@ class Dialect {
     for (AlterCommand::Action& action : command.actions) {
       if (const auto key = rebuilds ? sql::parse_add_primary_key(action.sql) : std::nullopt)
         action.sql = fmt::format("ALTER TABLE {} REBUILD ADD {}", sql::quote_name(key->table), key->constraint);
-      // Policies follow only a rename that the action states.
-      const auto rename = table != nullptr ? sql::ColumnRename::of(sql::parse_statement(action.sql)) : std::nullopt;
-      if (const sql::Column* const column = rename ? table->find_column(rename->from) : nullptr)
-        action.renamed = column->name, action.renamed_to = rename->to;
+      // Policies follow only a rename or a drop that the action states.
+      const auto loss = table != nullptr ? sql::ColumnLoss::of(sql::parse_statement(action.sql)) : std::nullopt;
+      const sql::Column* const column = loss ? table->find_column(loss->column) : nullptr;
+      if (column != nullptr && loss->renamed_to) action.renamed = column->name, action.renamed_to = *loss->renamed_to;
+      else if (column != nullptr) action.dropped = column->name;
     }
     return command;
   }

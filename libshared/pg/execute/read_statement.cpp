@@ -12,6 +12,7 @@
 #include "pg/translate/query_reader.hpp"
 #include "pg/translate/temporary_names.hpp"
 #include "pg/type/values.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/schema_text/mark_seals.hpp"
 #include "sql/tsearch/missing_library.hpp"
 
@@ -65,6 +66,18 @@ SqlResult<std::shared_ptr<Statement>> statement_in_dialect(Reading reading, cons
   return read;
 }
 
+/// SQLite also takes a string for a name. This gives such a DROP of a relation to the grammar, so that its dependents are looked for.
+/// nullopt: it is another statement.
+std::optional<std::string> drop_without_strings(std::string_view text) {
+  const sql::ParsedStatement s = sql::parse_statement(text);
+  if (s.head.tag != "DROP TABLE" && s.head.tag != "DROP VIEW") return std::nullopt;
+  sql::Edits edits{text};
+  for (size_t i = 0; i < s.tokens.size(); ++i)
+    if (s.tokens[i].kind == sql::TokenKind::string)
+      edits.replace(s.tokens[i].offset, s.tokens[i].end(), sql::quote_name(s.name(i)));
+  return edits.empty() ? std::nullopt : std::optional{edits.apply()};
+}
+
 }  // namespace
 
 SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, SqlResult<Tree> tree) {
@@ -78,7 +91,7 @@ SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading, con
   auto tree = Tree::of(reading.text);
   // libpg_query refuses a comment within NOT IN, WITH TIME ZONE and other pairs of words for which it looks ahead.
   if (!tree && may_have_comments(reading.text)) tree = Tree::of(without_comments(reading.text));
-  const auto plain = tree ? without_database_names(tree->root(), reading) : std::nullopt;
+  const auto plain = tree ? without_database_names(tree->root(), reading) : drop_without_strings(reading.text);
   if (!plain) return std::unexpected(plain.error());
   if (const auto text = *plain || !tree ? *plain : with_known_lengths(tree->root(), reading)) {
     Reading again = reading;

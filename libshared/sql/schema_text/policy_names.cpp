@@ -6,12 +6,12 @@
 
 namespace ddb::sql {
 
-std::optional<ColumnRename> ColumnRename::of(const ParsedStatement& s) {
-  const size_t verb = s.head.name.last, last = s.tokens.size();
-  if (s.head.tag != "ALTER TABLE" || !s.is(verb, "RENAME") || last != verb + (s.is(verb + 1, "COLUMN") ? 5 : 4) ||
-      !s.is(last - 2, "TO"))
-    return std::nullopt;
-  return ColumnRename{s.name(last - 3), s.name(last - 1)};
+std::optional<ColumnLoss> ColumnLoss::of(const ParsedStatement& s) {
+  if (s.head.tag != "ALTER TABLE") return std::nullopt;
+  const size_t verb = s.head.name.last, name = verb + (s.is(verb + 1, "COLUMN") ? 2 : 1), end = s.tokens.size();
+  if (s.is(verb, "DROP") && name + 1 == end) return ColumnLoss{s.name(name), std::nullopt};
+  if (s.is(verb, "RENAME") && s.is(name + 1, "TO") && name + 3 == end) return ColumnLoss{s.name(name), s.name(name + 2)};
+  return std::nullopt;
 }
 
 PolicyNames::PolicyNames(const Schema& schema, const Policy& policy, std::string_view conditions)

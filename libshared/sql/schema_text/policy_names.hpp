@@ -11,12 +11,13 @@
 
 namespace ddb::sql {
 
-/// ALTER TABLE t RENAME [COLUMN] from TO to
-struct ColumnRename {
-  std::string from, to;
+/// ALTER TABLE t RENAME [COLUMN] a TO b, or ALTER TABLE t DROP [COLUMN] a
+struct ColumnLoss {
+  std::string column;
+  std::optional<std::string> renamed_to;  // nullopt: it is dropped
 
   /// nullopt: it is another statement.
-  static std::optional<ColumnRename> of(const ParsedStatement& s);
+  static std::optional<ColumnLoss> of(const ParsedStatement& s);
 };
 
 /// Searches the text for whole words, also within literals, so it errs towards yes.
