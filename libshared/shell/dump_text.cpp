@@ -7,6 +7,7 @@
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/row/query.hpp"
+#include "sql/schema_text/flat_comments.hpp"
 
 namespace ddb::shell {
 
@@ -85,9 +86,9 @@ void Literals::append(std::string& out, const sql::ValueView& value) const {
 Result<void> DumpText::begin() { return write_("PRAGMA foreign_keys=OFF;\nBEGIN TRANSACTION;\n"); }
 Result<void> DumpText::end() { return write_("COMMIT;\n"); }
 
-/// A comment at its end would take the semicolon in.
+/// A comment at its end would take the semicolon in, and psql would find no end of one that seems to nest.
 Result<void> DumpText::statement(std::string_view sql) {
-  line_ = sql;
+  line_ = sql::with_flat_comments(sql);
   line_.append(sql::terminator_of(sql)).append("\n");
   return write_(line_);
 }

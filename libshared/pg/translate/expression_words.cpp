@@ -13,6 +13,7 @@
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/expression_text.hpp"
+#include "sql/schema_text/flat_comments.hpp"
 #include "sql/schema_text/source_columns.hpp"
 
 namespace ddb::pg {
@@ -97,7 +98,7 @@ std::optional<std::string> kept_words(std::string_view sql, const sql::Table& ta
 
 std::string in_postgres_words(std::string_view expression, bool keeps_tree) {
   constexpr std::string_view select = "SELECT ";  // without it, replace(...) would begin a statement
-  const std::string query = std::string{select}.append(expression);
+  const std::string query = std::string{select}.append(sql::with_flat_comments(expression));
   const sql::ParsedStatement s = sql::parse_statement(query);
   sql::Edits edits{query};
   const auto replace = [&](size_t i, std::string text) { edits.replace(s.tokens[i].offset, s.tokens[i].end(), std::move(text)); };

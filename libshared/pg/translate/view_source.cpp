@@ -14,6 +14,7 @@
 #include "pg/type/identifier.hpp"
 #include "pg/type/list_text.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/schema_text/flat_comments.hpp"
 #include "sql/schema_text/old_definitions.hpp"
 
 namespace ddb::pg {
@@ -76,7 +77,8 @@ SqlResult<sql::ViewText> bound_view(sql::ViewText view, Reading reading, std::st
 std::optional<sql::ViewText> adopted_view(const sql::ViewText& view, Reading reading) {
   const std::vector<std::string> callees = callees_in(view.sql);
   reading.callees = &callees;
-  const auto again = stored_query(view.query.source.empty() ? view.sql : view.query.source, reading, true);
+  const std::string source = view.query.source.empty() ? sql::with_flat_comments(view.sql) : view.query.source;
+  const auto again = stored_query(source, reading, true);
   if (!again || !sql::still_means(view, again->sql, reading.schema, lists_all_columns(view.query.source))) return std::nullopt;
   auto bound = bound_view({view.name, view.columns, {again->source}, {}, {}, view.options}, reading, view.sql);
   return bound ? std::optional{*std::move(bound)} : std::nullopt;
@@ -96,7 +98,7 @@ std::string view_query(const sql::View& view, const sql::Schema& schema, const Z
   const auto source = present_source(text, schema, zone);
   const bool renames = source && !text.columns.empty() && !lists_all_columns(*source);  // so that it stays updatable
   const auto named = renames ? with_result_names(*source, text.columns) : std::nullopt;
-  const std::string body = shown_definition(named ? *named : source.value_or(text.sql), schema);
+  const std::string body = shown_definition(named ? *named : source.value_or(sql::with_flat_comments(text.sql)), schema);
   if (named || text.columns.empty()) return " " + body + ";";
   std::string columns;
   for (const std::string& column : text.columns) append(columns, shown_identifier(column));
