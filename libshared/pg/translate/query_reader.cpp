@@ -26,6 +26,7 @@
 #include "sql/bind/relation_names.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/read/as_of.hpp"
+#include "sql/schema_text/flat_comments.hpp"
 #include "sql/schema_text/mark_seals.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/write/typed_values.hpp"
@@ -82,7 +83,7 @@ SqlResult<Tree> tree_of(const sql::View& view, const Reading& reading) {
   const sql::ParsedStatement s = sql::parse_statement(text.sql);
   for (const sql::SyntaxNode& node : s.tree().nodes())
     if (s.is(node.token, "LIKE")) return refuse("0A000", "the view has SQLite's LIKE");
-  return Draft{text.sql}.parsed(reading.schema);
+  return Draft{sql::with_flat_comments(text.sql)}.parsed(reading.schema);
 }
 
 /// Leaves those of `found` that a stored text is bound to. Where it calls none of them, it means PostgreSQL's own function if there is one.
@@ -323,7 +324,7 @@ class QueryReader {
         if (is_readable) columns.push_back({name, {.type = type, .modifier = modifier, .exact = exact}});
     }
     bool has_names = !columns.empty();
-    if (columns.empty()) columns = typed(text.sql);
+    if (columns.empty()) columns = typed(sql::with_flat_comments(text.sql));
     if (!text.columns.empty() && text.columns.size() != columns.size()) columns.clear();
     for (size_t i = 0; i < std::min(columns.size(), text.columns.size()); ++i) columns[i].name = text.columns[i];
     for (const NamedKind& column : columns) {
