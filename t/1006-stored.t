@@ -91,9 +91,9 @@ passes_checks() {
 	test_cmp "$from.check.out" checked
 }
 
-# is_dump_of NAME FILE: earlier releases printed no seals before their marks.
+# is_dump_of NAME FILE: earlier releases printed no seals before their marks, and did not name the dialect.
 is_dump_of() {
-	sed 's|/\*ddb\*/||g' "$2" | test_cmp "$1.sql" -
+	sed 's|/\*ddb\*/||g; /^PRAGMA dump_dialect=/d' "$2" | test_cmp "$1.sql" -
 }
 
 # Upkeep would bind their old definitions anew, and so change the dump.

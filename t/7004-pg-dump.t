@@ -332,4 +332,24 @@ test_expect_success 'the policies of a table that is restored under another name
 	test "$(answer "SET ROLE clerk; SELECT doc_old.id, other.id FROM doc_old, other")" = "1|1"
 '
 
+test_expect_success 'psql loads what ddb-dump writes, with rows that violate NOT VALID constraints' '
+	pg_up lenient --data lenient && sql -c "
+		CREATE TABLE parent (id int PRIMARY KEY); CREATE TABLE child (id int GENERATED ALWAYS AS IDENTITY, a int);
+		INSERT INTO child (a) VALUES (-1)" -c "ALTER TABLE child ADD CHECK (a > 0) NOT VALID" \
+		-c "ALTER TABLE child ADD FOREIGN KEY (a) REFERENCES parent NOT VALID" &&
+	kill "$pg_pid" && { wait "$pg_pid" || :; } && ddb-dump --data lenient >lenient.sql &&
+	pg_up lenient_copy --data lenient_copy && sql -f lenient.sql &&
+	kill "$pg_pid" && { wait "$pg_pid" || :; } && ddb-dump --data lenient_copy | test_cmp lenient.sql -
+'
+
+test_expect_success 'psql loads both kinds of dump if a comment seems to nest' '
+	ddb-route --data images -c "
+		CREATE TABLE t (b int CHECK (b /* img/*.png */ > 0), d int DEFAULT (1 /* img/*.png */ + 2), g int AS (b /* img/*.png */ + 1) STORED);
+		CREATE INDEX i ON t (b /* img/*.png */ + 1); CREATE VIEW v AS SELECT d, g FROM /* img/*.png */ t; INSERT INTO t (b) VALUES (4)" &&
+	ddb-dump --data images >by_ddb_dump.sql && pg_up images --data images && pg_dump >by_pg_dump.sql &&
+	for name in by_ddb_dump by_pg_dump; do
+		pg_up "$name" --data "$name" && sql -f "$name.sql" && test "$(answer "SELECT * FROM v")" = "3|5" || return
+	done
+'
+
 test_done

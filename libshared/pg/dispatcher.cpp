@@ -4,6 +4,7 @@
 
 #include "base/overloaded.hpp"
 #include "pg/definer/command_audit.hpp"
+#include "pg/execute/dump_load.hpp"
 #include "pg/execute/leniency_uses.hpp"
 #include "pg/execute/statement_traits.hpp"
 #include "pg/parse/parameters.hpp"
@@ -198,6 +199,8 @@ Tag Dispatcher::perform_sql(const Statement& statement, std::span<const sql::Par
     const bool is_first = alone && !transaction.is_open();
     return host.run_procedure(alone, [&] { return call_procedure(statement, parameters, rows, is_first); }, rows);
   }
+  if (statement.kind == sql::StatementKind::pragma && transaction.in_block())
+    must(follow_dump_dialect(statement.text, state.settings));
   if (statement.kind == sql::StatementKind::create) return definers.relations.run_create(statement, parameters, alone);
   return executor.run_sql(statement, parameters, rows, alone);
 }

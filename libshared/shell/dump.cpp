@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "shell/dump_dialect.hpp"
 #include "shell/portable_table.hpp"
 #include "shell/row_columns.hpp"
 #include "shell/same_rows.hpp"
@@ -39,6 +40,8 @@ class Dump {
   Result<void> run() {
     if (auto found = find_all(); !found) return found;
     if (options_.unreadable && options_.tables.empty()) find_unreadable();
+    if (sink_.keeps_rights() && needs_own_dialect())
+      if (auto told = sink_.statement(dump_dialect_pragma); !told) return told;
     if (auto told = schemas_of_named(); !told) return told;
     const std::map<uint64_t, std::string> first = needed_by_rows();
     for (const auto& [id, sql] : first)
@@ -60,6 +63,14 @@ class Dump {
 
  private:
   Result<void> define(std::string_view create) { return sink_.statement(sql::with_seals(create)); }
+
+  /// Other dumps stay as those of sqlite3 are.
+  bool needs_own_dialect() const {
+    const auto has_marks = [](const std::string& create) { return sql::with_seals(create) != create; };
+    for (const auto& [id, table] : schema_->tables)
+      if (wanted(table.name) && (sql::Sequence::of(table) || has_marks(sql::with_key_orders_hidden(table.sql)))) return true;
+    return std::ranges::any_of(others(), [&](const auto& one) { return schema_->policies.contains(one.first) || has_marks(one.second); });
+  }
 
   /// Where its schema is missing, "shop.item" would be loaded as a table of that name in public.
   Result<void> schemas_of_named() {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "pg/execute/dump_load.hpp"
 #include "pg/type/types.hpp"
 
 namespace ddb::pg {
@@ -77,7 +78,7 @@ std::shared_ptr<Statement> SharedStatements::find(std::string_view text, std::ve
   if (!one || !catch_up(text)) return nullptr;
   auto found = shared_.find(one->text);
   if (found == shared_.end()) {
-    if (!repeats(one->text)) return nullptr;
+    if (loads_dump(state_.settings) || !repeats(one->text)) return nullptr;
     found = shared_.emplace(one->text, has_partial_index(one->text, *shared_schema_) ? nullptr : make(*one)).first;
   }
   const std::shared_ptr<Statement>& statement = found->second;
