@@ -1,6 +1,7 @@
 #include "backup/checkpoints.hpp"
 
 #include "backup/moment.hpp"
+#include "base/assert.hpp"
 #include "codec/archive.hpp"
 
 namespace ddb::backup {
@@ -61,6 +62,8 @@ Result<void> Checkpoints::save(const Position& position, uint64_t bytes) {
 
 /// False: a draft is no longer as its ticket says. A kill may leave some databases at the previous checkpoint; both hold for all.
 Result<bool> Checkpoints::write(const Checkpoint& checkpoint, bool with_drafts) {
+  DDB_ASSERT(checkpoint.job == last_.job);
+  DDB_ASSERT(checkpoint.at == last_.at);
   env::Meta& meta = connection_.meta();
   if (!lease_ || !meta.keep_alive(lease_)) {
     const auto lease = meta.grant(checkpoint_lease_ms);

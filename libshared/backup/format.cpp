@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "base/assert.hpp"
 #include "base/rule.hpp"
 #include "codec/archive.hpp"
 #include "codec/crc.hpp"
@@ -32,6 +33,7 @@ struct SegmentEnd {
 };
 
 void append_little_endian(Bytes& out, uint64_t number, size_t bytes) {
+  DDB_ASSERT(bytes == sizeof number || number >> (8 * bytes) == 0);
   for (size_t i = 0; i < bytes; ++i) out += static_cast<char>(number >> (8 * i));
 }
 
@@ -117,6 +119,7 @@ void RecordBlock::add(BytesView key, Timestamp ts, std::optional<BytesView> valu
 BytesView RecordBlock::payload() {
   Bytes header;
   codec::Packer{header}.array(count_);
+  DDB_ASSERT(header.size() <= array_header_bytes_max);
   const size_t begin = array_header_bytes_max - header.size();
   bytes_.resize(std::max(bytes_.size(), array_header_bytes_max));
   header.copy(bytes_.data() + begin, header.size());
@@ -157,9 +160,13 @@ Result<void> SegmentWriter::put(BlockKind kind, BytesView plain) {
   header += {static_cast<char>(kind), static_cast<char>(packed ? Packing::deflate : Packing::none), '\0', '\0'};
   append_little_endian(header, stored().size() + (cipher_ ? Cipher::overhead_bytes : 0), 4);
   append_little_endian(header, plain.size(), 4);
+  DDB_ASSERT(header.size() == summed_header_bytes);
+  DDB_ASSERT(stored().size() <= plain.size());  // a reader takes more for damage
+  DDB_ASSERT(cipher_ || recipients_.empty() || kind == BlockKind::head || kind == BlockKind::envelope);
   if (cipher_) block.replace(block_header_bytes, Bytes::npos, cipher_->encrypt(stored(), header));
   checksum_ = codec::crc64(stored(), codec::crc64(header, DDB_KEEPS("J15") ? checksum_ : 0));
   append_little_endian(header, checksum_, 8);
+  DDB_ASSERT(header.size() == block_header_bytes);
   header.copy(block.data(), header.size());
   bytes_ += block.size();
   return sink_(block);

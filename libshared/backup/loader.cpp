@@ -1,5 +1,6 @@
 #include "backup/loader.hpp"
 
+#include "base/assert.hpp"
 #include "client/load.hpp"
 #include "sql/change/work_notice.hpp"
 
@@ -54,6 +55,7 @@ Result<void> Loader::add(Bytes key, std::optional<Bytes> value, bool is_first) {
 }
 
 Result<void> Loader::save_if_due(const Position& position) {
+  DDB_ASSERT(bytes_ >= checkpoints_.last().bytes);
   if (bytes_ - checkpoints_.last().bytes < checkpoints_.last().interval()) return {};
   if (auto loaded = load_.finish(); !loaded) return loaded;
   may_exist_ = false;

@@ -1,5 +1,7 @@
 #include "backup/merger.hpp"
 
+#include "base/assert.hpp"
+
 namespace ddb::backup {
 
 void Merger::add(const Part& part) {
@@ -19,6 +21,9 @@ void Merger::add(const Part& part) {
 }
 
 Result<void> Merger::merge(const Parts& parts) {
+  // The whole takes the name of the time that its parts cover, and then they are removed.
+  DDB_ASSERT(parts.size() >= 2);
+  for (size_t i = 1; i < parts.size(); ++i) DDB_ASSERT(parts[i].from == parts[i - 1].to);
   const auto whole = storage_.create({Kind::follow, parts.front().from, parts.back().to, 0, parts.back().timeline}, Kind::incr);
   if (!whole) return std::unexpected(whole.error());
   for (const Part& part : parts) {

@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "base/assert.hpp"
 #include "base/overloaded.hpp"
 
 namespace ddb::range {
@@ -39,6 +40,8 @@ Duration lock_patience(const DataOptions& options, const proto::RangeRequestBody
 }  // namespace
 
 void BlockedTasks::add(TaskId id, Task& task, const proto::Locked& locked, Instant now) {
+  DDB_ASSERT(!task.latched);  // K1
+  DDB_ASSERT(!locked.keys.empty());
   if (!task.waits_until) {
     task.waits_until = now + lock_patience(options_, task.request.body, locked.attempt);
   }
@@ -74,6 +77,7 @@ std::vector<TaskId> BlockedTasks::take_expired(Instant now) {
 }
 
 void BlockedTasks::note_wait(const Task& waiter, const proto::RangeRequestBody& outcome, Instant now) {
+  DDB_ASSERT(waiter.waits_until.has_value());
   const Instant since = *waiter.waits_until - lock_patience(options_, waiter.request.body, attempt_of(outcome));
   if (now - since >= contended_wait_min) contended_until_ = now + contention_lasts;
 }

@@ -36,7 +36,10 @@ bool has_any_of(const std::vector<Bytes>& many, std::span<const Bytes> keys, con
 }  // namespace
 
 bool Latches::acquire(OwnerId id, Want want) {
-  Owner& self = owners_[id];
+  DDB_ASSERT(id != 0);  // which stands for nobody
+  const auto [owner_at, is_new] = owners_.try_emplace(id);
+  DDB_ASSERT(is_new);
+  Owner& self = owner_at->second;
   self.want = std::move(want);
   block(id, self, all_last_);
   if (self.want.all) {
@@ -141,9 +144,15 @@ void Latches::queue_shared(OwnerId id, Owner& self, const env::KeySpan& span) {
 }
 
 void Latches::hold(OwnerId id, Owner& self) {
+  DDB_ASSERT(self.blockers == 0);
+  DDB_ASSERT(all_holder_ == 0);
   self.holds = true;
-  for (const auto& at : self.keys) at->second.holder = id;
-  for (const auto& at : self.records) at->second.holder = id;
+  const auto take = [id](Slot& slot) {
+    DDB_ASSERT(slot.holder == 0);
+    slot.holder = id;
+  };
+  for (const auto& at : self.keys) take(at->second);
+  for (const auto& at : self.records) take(at->second);
   if (self.want.all) all_holder_ = id;
 }
 
@@ -159,6 +168,7 @@ void Latches::release(OwnerId id, std::vector<OwnerId>& ready) {
   for (const OwnerId other : gone.blocking) {
     const auto waiter = owners_.find(other);
     DDB_ASSERT(waiter != owners_.end());
+    DDB_ASSERT(waiter->second.blockers > 0);
     if (--waiter->second.blockers > 0) continue;
     ready.push_back(other);
     if (waiter->second.reader) {

@@ -1,15 +1,21 @@
 #include "range/task_table.hpp"
 
+#include "base/assert.hpp"
+
 namespace ddb::range {
 
 Task& TaskTable::add(TaskId id, replica::RequestToken from, proto::RangeRequest&& request, size_t bytes) {
+  DDB_ASSERT(id == last_id_);
+  DDB_ASSERT(tasks_.empty() || tasks_.rbegin()->first < id);
   bytes_ += bytes;
   return tasks_.try_emplace(tasks_.end(), id, from, std::move(request), bytes)->second;
 }
 
 TaskTable::Tasks::node_type TaskTable::remove(Tasks::iterator task) {
   unlatch(task->first, task->second);
+  DDB_ASSERT(bytes_ >= task->second.bytes);
   bytes_ -= task->second.bytes;
+  DDB_ASSERT(tasks_.size() > 1 || bytes_ == 0);
   return tasks_.extract(task);
 }
 
