@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "pg/parse/scan.hpp"
 #include "shell/dump_dialect.hpp"
 #include "sql/parse/head.hpp"
 
@@ -25,7 +26,7 @@ SqlResult<void> follow_dump_dialect(std::string_view pragma, Settings& settings)
 bool loads_dump(const Settings& settings) { return settings.get(dump_dialect_setting) == "sqlite"; }
 
 std::shared_ptr<Statement> statement_of_dump(std::string_view text) {
-  const sql::Token verb = sql::Lexer{text}.next();
+  const Token verb = first_token(text);
   if (!std::ranges::contains(verbs_of_dumps, sql::to_lower(text.substr(verb.offset, verb.size)))) return nullptr;
   return Statement::of(text, {.sql = std::string{text}, .by_tree = false});
 }

@@ -1,5 +1,7 @@
 #include "pg/execute/read_statement.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "pg/define/exact_names.hpp"
@@ -12,7 +14,6 @@
 #include "pg/translate/query_reader.hpp"
 #include "pg/translate/temporary_names.hpp"
 #include "pg/type/values.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/schema_text/mark_seals.hpp"
 #include "sql/tsearch/missing_library.hpp"
 
@@ -70,12 +71,12 @@ SqlResult<std::shared_ptr<Statement>> statement_in_dialect(Reading reading, cons
 /// nullopt: it is another statement.
 std::optional<std::string> drop_without_strings(std::string_view text) {
   const sql::ParsedStatement s = sql::parse_statement(text);
-  if (s.head.tag != "DROP TABLE" && s.head.tag != "DROP VIEW") return std::nullopt;
-  sql::Edits edits{text};
-  for (size_t i = 0; i < s.tokens.size(); ++i)
-    if (s.tokens[i].kind == sql::TokenKind::string)
-      edits.replace(s.tokens[i].offset, s.tokens[i].end(), sql::quote_name(s.name(i)));
-  return edits.empty() ? std::nullopt : std::optional{edits.apply()};
+  if ((s.head.tag != "DROP TABLE" && s.head.tag != "DROP VIEW") || s.head.name.empty()) return std::nullopt;
+  const sql::Token first = s.tokens[s.head.name.first], last = s.tokens[s.head.name.last - 1];
+  if (first.kind != sql::TokenKind::string && last.kind != sql::TokenKind::string) return std::nullopt;
+  const std::string space = s.head.object.size() > 1 ? sql::quote_name(s.head.object.front()) + "." : "";
+  return fmt::format("{}{}{}{}", text.substr(0, first.offset), space, sql::quote_name(s.head.object.back()),
+                     text.substr(last.end()));
 }
 
 }  // namespace

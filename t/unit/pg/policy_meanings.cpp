@@ -142,8 +142,9 @@ TEST_CASE("policy meanings: that of a partition is kept too") {
 
 TEST_CASE("policy meanings: a PostgreSQL client's change follows them in SQLite's spellings too") {
   Documents docs{"EXISTS (SELECT 1 FROM team WHERE \"user\" = owner AND tag = 'a')"};
-  for (const std::string_view drop : {"ALTER TABLE team DROP 'tag'", "ALTER TABLE team DROP COLUMN user", "DROP TABLE 'team'",
-                                      "DROP TABLE main.[team]", "ALTER TABLE team DROP COLUMN user, ADD size int"})
+  for (const std::string_view drop :
+       {"ALTER TABLE team DROP 'tag'", "ALTER TABLE team DROP COLUMN user", "DROP TABLE 'team'", "DROP TABLE main.[team]",
+        "DROP TABLE IF EXISTS 'main'.team", "ALTER TABLE team DROP COLUMN user, ADD size int"})
     CHECK_MESSAGE(rows(docs, drop).starts_with("E 2BP01"), drop);
   for (const std::string_view rename :
        {"ALTER TABLE team RENAME TO 'crew'", "ALTER TABLE 'crew' RENAME TO user", "ALTER TABLE user RENAME 'tag' TO `label`",
