@@ -70,7 +70,7 @@ endif
 
 # The layers, in order: a folder includes only folders before it (t/0002-layers.t). Rooms of a folder, as sql/parse, are linked as one.
 CORE_DIRS  := base env codec batch check proto regional raft mvcc replica range oracle txn policy keeper
-SHELL_DIRS := wal runs lmdb net client server sql/parse sql/tree sql/bind sql/split sql/rewrite sql/schema_text sql/tsearch sql/row sql/text sql/statistics sql/fragment sql/condition sql/schema sql/constraint sql/numbering sql/change sql/catalog sql/access sql/write sql/read sql/optimize sql/report sql/execute sql/session sql migrate cli gateway hrana shell backup bucket status console sqlite pg/type pg/parse pg/query/tree pg/query/bind pg/query/rewrite pg/query/print pg/query pg/translate pg/define pg/depend pg/catalog pg/function pg/session pg/execute pg/routine pg/definer pg/wire pg/protocol pg jobs move bench
+SHELL_DIRS := wal runs lmdb net client server sql/parse sql/tree sql/bind sql/split sql/rewrite sql/schema_text sql/tsearch sql/regexp sql/row sql/text sql/statistics sql/fragment sql/condition sql/schema sql/constraint sql/numbering sql/change sql/catalog sql/access sql/write sql/read sql/optimize sql/report sql/execute sql/session sql migrate cli gateway hrana shell backup bucket status console sqlite pg/type pg/parse pg/query/tree pg/query/bind pg/query/rewrite pg/query/print pg/query pg/translate pg/define pg/depend pg/catalog pg/function pg/session pg/execute pg/routine pg/definer pg/wire pg/protocol pg jobs move bench
 
 # What each layer's unit tests link: its declared dependencies and nothing else.
 needs_base   := base

@@ -1,7 +1,7 @@
 #include "bucket/payload.hpp"
 
 #include "backup/sodium.hpp"
-#include "sql/row/base64.hpp"
+#include "codec/base64.hpp"
 #include "sql/row/nameless_file.hpp"
 
 namespace ddb::bucket {
@@ -50,7 +50,7 @@ std::string Payload::md5_base64() const {
   MD5_CTX copy = md5_;
   Bytes digest(MD5_DIGEST_LENGTH, '\0');
   MD5Final(octets(digest), &copy);
-  return sql::to_base64(digest);
+  return codec::to_base64(digest);
 }
 
 }  // namespace ddb::bucket

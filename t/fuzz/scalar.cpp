@@ -4,7 +4,7 @@
 #include "pg/type/interval.hpp"
 #include "pg/type/styled_text.hpp"
 #include "pg/type/values.hpp"
-#include "sql/row/regexp.hpp"
+#include "sql/regexp/regexp.hpp"
 
 using namespace ddb;
 using namespace ddb::pg;

@@ -6,6 +6,7 @@
 #include <array>
 #include <bit>
 
+#include "codec/base64.hpp"
 #include "pg/function/call.hpp"
 #include "pg/type/bits.hpp"
 #include "pg/type/encoding.hpp"
@@ -15,7 +16,6 @@
 #include "pg/type/scan.hpp"
 #include "pg/type/values.hpp"
 #include "sql/parse/lexer.hpp"
-#include "sql/row/base64.hpp"
 
 namespace ddb::pg {
 
@@ -39,7 +39,7 @@ std::string base64_lines(std::string_view bytes) {
   std::string out;
   for (size_t at = 0; at < bytes.size(); at += line_bytes) {
     sql::spend(line_bytes);
-    out += sql::to_base64(bytes.substr(at, line_bytes));
+    out += codec::to_base64(bytes.substr(at, line_bytes));
     if (at + line_bytes <= bytes.size()) out += '\n';
   }
   return out;
@@ -48,7 +48,7 @@ std::string base64_lines(std::string_view bytes) {
 std::optional<std::string> of_base64(std::string_view text) {
   std::string digits{text};
   std::erase_if(digits, [](char c) { return c == ' ' || c == '\n' || c == '\r' || c == '\t' || c == '='; });
-  return sql::from_base64_digits(digits);
+  return codec::from_base64_digits(digits);
 }
 
 std::string escaped_bytes(std::string_view bytes) {

@@ -8,7 +8,7 @@
 #include "pg/function/call.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/utf8.hpp"
-#include "sql/row/regexp.hpp"
+#include "sql/regexp/regexp.hpp"
 
 namespace ddb::pg {
 

@@ -8,7 +8,7 @@
 #include <charconv>
 #include <utility>
 
-#include "sql/row/base64.hpp"
+#include "codec/base64.hpp"
 
 namespace ddb::sql {
 
@@ -81,8 +81,8 @@ Verifier verifier_of(std::string_view password, BytesView salt, int iterations) 
 
 std::string to_text(const Verifier& verifier) {
   std::string text{scram_mechanism};
-  text.append("$").append(std::to_string(verifier.iterations)).append(":").append(to_base64(verifier.salt));
-  text.append("$").append(to_base64(verifier.stored_key)).append(":").append(to_base64(verifier.server_key));
+  text.append("$").append(std::to_string(verifier.iterations)).append(":").append(codec::to_base64(verifier.salt));
+  text.append("$").append(codec::to_base64(verifier.stored_key)).append(":").append(codec::to_base64(verifier.server_key));
   return text;
 }
 
@@ -130,7 +130,7 @@ Result<std::string> ScramServer::first(std::string_view message, bool binds) {
   const auto nonce = attribute(rest, 'r');
   if (!nonce || nonce->empty()) return malformed();
   nonce_ = std::string{*nonce} + nonce_;
-  std::string answer = "r=" + nonce_ + ",s=" + to_base64(verifier_.salt) + ",i=" + std::to_string(verifier_.iterations);
+  std::string answer = "r=" + nonce_ + ",s=" + codec::to_base64(verifier_.salt) + ",i=" + std::to_string(verifier_.iterations);
   so_far_ = std::string{bare} + "," + answer;
   return answer;
 }
@@ -148,7 +148,7 @@ Result<std::string> ScramServer::last(std::string_view message) {
   const std::string about = so_far_ + "," + std::string{message.substr(0, proof_at)};
   const Bytes key = exclusive_or(*proof, hmac(verifier_.stored_key, about));
   if (!same(hash(key), verifier_.stored_key)) return fail(Code::refused, "the password is not right");
-  return "v=" + to_base64(hmac(verifier_.server_key, about));
+  return "v=" + codec::to_base64(hmac(verifier_.server_key, about));
 }
 
 std::string ScramClient::first() {
@@ -166,10 +166,10 @@ Result<std::string> ScramClient::last(std::string_view answer) {
   if (!salt_bytes || iterations < 1 || iterations > iterations_max) return malformed();
   const Bytes key = salted(password_, *salt_bytes, iterations), client_key = hmac(key, "Client Key");
   const Bytes header = binds() ? std::string{channel} + binding_ : "n,,";
-  const std::string without_proof = "c=" + to_base64(header) + ",r=" + std::string{*nonce};
+  const std::string without_proof = "c=" + codec::to_base64(header) + ",r=" + std::string{*nonce};
   const std::string about = bare_ + "," + std::string{answer} + "," + without_proof;
   signature_ = hmac(hmac(key, "Server Key"), about);
-  return without_proof + ",p=" + to_base64(exclusive_or(client_key, hmac(hash(client_key), about)));
+  return without_proof + ",p=" + codec::to_base64(exclusive_or(client_key, hmac(hash(client_key), about)));
 }
 
 Result<void> ScramClient::check(std::string_view answer) const {

@@ -12,10 +12,10 @@
 #include "codec/decimal_order.hpp"
 #include "sql/parse/long_call.hpp"
 #include "sql/parse/sqlite_error.hpp"
+#include "sql/regexp/regexp.hpp"
 #include "sql/rewrite/sqlite_bugs.hpp"
 #include "sql/row/hashes.hpp"
 #include "sql/row/ranges.hpp"
-#include "sql/row/regexp.hpp"
 #include "sql/row/stable_results.hpp"
 #include "sql/tsearch/functions.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "sql/row/regexp.hpp"
+#include "sql/regexp/regexp.hpp"
 #include "unit/sql/database.hpp"
 
 using namespace ddb;

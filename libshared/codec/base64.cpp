@@ -1,10 +1,10 @@
-#include "sql/row/base64.hpp"
+#include "codec/base64.hpp"
 
 #include <sodium/utils.h>
 
 #include <algorithm>
 
-namespace ddb::sql {
+namespace ddb::codec {
 
 std::string to_base64(BytesView bytes, Base64Padding padding) {
   const int variant = padding == Base64Padding::with ? sodium_base64_VARIANT_ORIGINAL : sodium_base64_VARIANT_ORIGINAL_NO_PADDING;
@@ -28,4 +28,4 @@ std::optional<Bytes> from_base64_digits(std::string_view digits) {
   return bytes;
 }
 
-}  // namespace ddb::sql
+}  // namespace ddb::codec

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "sql/parse/lexer.hpp"
-#include "sql/row/regexp_program.hpp"
+#include "sql/regexp/regexp_program.hpp"
 
 namespace ddb::sql::regexps {
 

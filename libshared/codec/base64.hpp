@@ -7,7 +7,7 @@
 
 #include "base/bytes.hpp"
 
-namespace ddb::sql {
+namespace ddb::codec {
 
 enum class Base64Padding : bool { without, with };
 
@@ -17,4 +17,4 @@ std::string to_base64(BytesView bytes, Base64Padding padding = Base64Padding::wi
 /// Decodes digits without padding, and ignores bits after the last whole byte. Returns nullopt for any other character.
 std::optional<Bytes> from_base64_digits(std::string_view digits);
 
-}  // namespace ddb::sql
+}  // namespace ddb::codec

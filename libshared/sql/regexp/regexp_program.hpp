@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "sql/row/regexp.hpp"
+#include "sql/regexp/regexp.hpp"
 
 namespace ddb::sql::regexps {
 

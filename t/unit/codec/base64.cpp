@@ -1,10 +1,10 @@
-#include "sql/row/base64.hpp"
+#include "codec/base64.hpp"
 
 #include <doctest/doctest.h>
 
 #include <string>
 
-namespace ddb::sql {
+namespace ddb::codec {
 
 TEST_CASE("base64 is written with and without padding, and read back") {
   CHECK(to_base64("f") == "Zg==");
@@ -22,4 +22,4 @@ TEST_CASE("base64 has exactly 64 digits, and its leftover bits are ignored") {
   CHECK(from_base64_digits("Zm9vY") == "foo");
 }
 
-}  // namespace ddb::sql
+}  // namespace ddb::codec

@@ -1,6 +1,6 @@
 // Runs the steps of a pattern for all ways through it at once. Once a match is known, its text is divided among the parts of the pattern
 // from the outside in, each as it wishes, which is how PostgreSQL defines what parentheses hold.
-#include "sql/row/regexp.hpp"
+#include "sql/regexp/regexp.hpp"
 
 #include <algorithm>
 #include <clocale>
@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "sql/parse/long_call.hpp"
-#include "sql/row/regexp_program.hpp"
+#include "sql/regexp/regexp_program.hpp"
 
 namespace ddb::sql {
 
