@@ -1,5 +1,7 @@
 #include "pg/execute/read_statement.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "pg/define/exact_names.hpp"
@@ -65,6 +67,18 @@ SqlResult<std::shared_ptr<Statement>> statement_in_dialect(Reading reading, cons
   return read;
 }
 
+/// SQLite also takes a string for a name. This gives such a DROP of a relation to the grammar, so that its dependents are looked for.
+/// nullopt: it is another statement.
+std::optional<std::string> drop_without_strings(std::string_view text) {
+  const sql::ParsedStatement s = sql::parse_statement(text);
+  if ((s.head.tag != "DROP TABLE" && s.head.tag != "DROP VIEW") || s.head.name.empty()) return std::nullopt;
+  const sql::Token first = s.tokens[s.head.name.first], last = s.tokens[s.head.name.last - 1];
+  if (first.kind != sql::TokenKind::string && last.kind != sql::TokenKind::string) return std::nullopt;
+  const std::string space = s.head.object.size() > 1 ? sql::quote_name(s.head.object.front()) + "." : "";
+  return fmt::format("{}{}{}{}", text.substr(0, first.offset), space, sql::quote_name(s.head.object.back()),
+                     text.substr(last.end()));
+}
+
 }  // namespace
 
 SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, SqlResult<Tree> tree) {
@@ -78,7 +92,7 @@ SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading, con
   auto tree = Tree::of(reading.text);
   // libpg_query refuses a comment within NOT IN, WITH TIME ZONE and other pairs of words for which it looks ahead.
   if (!tree && may_have_comments(reading.text)) tree = Tree::of(without_comments(reading.text));
-  const auto plain = tree ? without_database_names(tree->root(), reading) : std::nullopt;
+  const auto plain = tree ? without_database_names(tree->root(), reading) : drop_without_strings(reading.text);
   if (!plain) return std::unexpected(plain.error());
   if (const auto text = *plain || !tree ? *plain : with_known_lengths(tree->root(), reading)) {
     Reading again = reading;
