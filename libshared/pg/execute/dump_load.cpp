@@ -6,6 +6,7 @@
 #include "pg/parse/scan.hpp"
 #include "shell/dump_dialect.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/write/typed_values.hpp"
 
 namespace ddb::pg {
 
@@ -25,10 +26,14 @@ SqlResult<void> follow_dump_dialect(std::string_view pragma, Settings& settings)
 
 bool loads_dump(const Settings& settings) { return settings.get(dump_dialect_setting) == "sqlite"; }
 
-std::shared_ptr<Statement> statement_of_dump(std::string_view text) {
+std::shared_ptr<Statement> statement_of_dump(std::string_view text, const sql::Schema& schema) {
   const Token verb = first_token(text);
   if (!std::ranges::contains(verbs_of_dumps, sql::to_lower(text.substr(verb.offset, verb.size)))) return nullptr;
-  return Statement::of(text, {.sql = std::string{text}, .by_tree = false});
+  // The session trusts a PostgreSQL client's statements to convert their values, and any client can send the PRAGMA.
+  const sql::ParsedStatement s = sql::parse_statement(text);
+  const sql::Table* const table = schema.find_table(s.head.dml.table);
+  const sql::StatementPtr typed = table != nullptr ? sql::with_typed_values(s, s.head.dml, *table) : nullptr;
+  return Statement::of(text, {.sql = std::string{typed ? typed->text : text}, .by_tree = false});
 }
 
 }  // namespace ddb::pg

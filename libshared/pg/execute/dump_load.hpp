@@ -19,7 +19,7 @@ SqlResult<void> follow_dump_dialect(std::string_view pragma, Settings& settings)
 /// True if the open transaction loads such a dump.
 bool loads_dump(const Settings& settings);
 
-/// Returns a definition or a change of rows as it stands; nullptr: it is another statement, which is read as usual.
-std::shared_ptr<Statement> statement_of_dump(std::string_view text);
+/// Returns a definition or a change of rows as it stands, but for the conversions of a typed table; nullptr: it is another statement, which is read as usual.
+std::shared_ptr<Statement> statement_of_dump(std::string_view text, const sql::Schema& schema);
 
 }  // namespace ddb::pg

@@ -115,7 +115,7 @@ SqlResult<void> Planner::follow_renames(std::string_view text) {
 SqlResult<std::shared_ptr<Statement>> Planner::read(std::string_view text, std::span<const uint32_t> parameter_types) {
   if (auto known = look_for(text); !known) return std::unexpected(known.error());
   if (loads_dump(state_.settings) && connection_.is_open() && !connection_->is_running())
-    if (auto dumped = statement_of_dump(text)) return dumped;
+    if (auto dumped = statement_of_dump(text, *schemas_.with_temporaries())) return dumped;
   if (const size_t at = explained_execute(text); at > 0) return read_explained_execute(text, at);
   const auto schema = schema_for(text);
   auto made = read(reading_of(*schema, text, parameter_types));

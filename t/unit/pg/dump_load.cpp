@@ -71,6 +71,14 @@ TEST_CASE("a dump's dialect ends with its transaction, and a dump without marks 
   }
 }
 
+TEST_CASE("dump load: the PRAGMA lets no value of another type into a table") {
+  Talk talk;
+  REQUIRE(does(talk, "CREATE TABLE visit (at timestamp); BEGIN; PRAGMA dump_dialect=sqlite"));
+  REQUIRE(does(talk, "INSERT INTO visit VALUES ('2020-1-2T03:04')"));
+  CHECK(rows(talk, "SELECT count(*) FROM visit WHERE at = '2020-01-02 03:04'") == "1");
+  CHECK(rows(talk, "INSERT INTO visit VALUES ('soon')").starts_with("E 22007"));
+}
+
 TEST_CASE("flat comments: only an opening mark within a comment changes") {
   CHECK(sql::with_flat_comments("a /* b/*c/*/ + '/*/*' /*/*/ -- /*/*\n") == "a /* b/ *c/ */ + '/*/*' /*/ */ -- /*/*\n");
   for (const char* const same : {"a /**/* b", "a /* b *//* c */", "a /*ddb*//* \"b/*\" */"})

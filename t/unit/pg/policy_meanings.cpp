@@ -241,6 +241,16 @@ TEST_CASE("policy lookalikes: one of an earlier release loads from a dump, and f
   }
 }
 
+TEST_CASE("policies: a hint for indexes changes no answer") {
+  Talk talk;
+  REQUIRE(does(talk,
+               "CREATE ROLE ada; CREATE TABLE doc (id int, owner text); CREATE INDEX by_id ON doc (id); GRANT ALL ON doc TO ada;"
+               "INSERT INTO doc VALUES (1, 'ada'), (2, 'bob'); ALTER TABLE doc ENABLE ROW LEVEL SECURITY;"
+               "CREATE POLICY p ON doc USING (owner = current_user); SET ROLE ada"));
+  for (const char* const source : {"doc NOT INDEXED", "doc AS d NOT INDEXED", "doc INDEXED BY by_id"})
+    CHECK_MESSAGE(rows(talk, fmt::format("SELECT id FROM {} WHERE id > 0", source)) == "1", source);
+}
+
 }  // namespace
 
 }  // namespace ddb::pg::policy_meanings

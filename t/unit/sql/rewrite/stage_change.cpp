@@ -1,0 +1,46 @@
+// Changes at the edges of what the tree can hold.
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+
+#include <string>
+
+#include "unit/sql/database.hpp"
+
+namespace ddb::test::stage_change_tests {
+
+TEST_CASE("stage: a keyword of a clause is no name, and SQLite words the error") {
+  Database database;
+  const auto session = database.session();
+  REQUIRE(script(*session,
+                 "CREATE VIRTUAL TABLE ft USING fts5(a); CREATE TABLE t (a, b);"
+                 "CREATE TRIGGER g BEFORE INSERT ON t BEGIN SELECT set_new('b', 1); END;") == "");
+  for (const char* const wrong :
+       {"UPDATE ft SET where = ft MATCH 'x'", "INSERT INTO t SELECT 1, 2, 3 AS returning", "UPDATE t SET a = limit(1)",
+        "DELETE FROM t WHERE order", "UPDATE OR t t SET a = 1", "INSERT INTO t VALUES (1, 2) more"})
+    CHECK_MESSAGE(run(*session, wrong).contains("syntax error"), wrong);
+  CHECK(run(*session, "INSERT INTO t VALUES (1,").contains("incomplete input"));
+}
+
+TEST_CASE("stage: a change that its triggers make too high is refused") {
+  std::string sum = "NEW.a";
+  for (int i = 0; i < 800; ++i) sum += "+1";
+  Database database;
+  const auto session = database.session();
+  REQUIRE(script(*session, fmt::format("CREATE TABLE t (a); INSERT INTO t VALUES (7); CREATE TRIGGER g BEFORE UPDATE ON t BEGIN "
+                                       "SELECT set_new('a', {0}); SELECT set_new('a', {0}); SELECT set_new('a', {0}); END;",
+                                       sum)) == "");
+  CHECK_FALSE(session->execute("UPDATE t SET a = 1"));
+  CHECK(run(*session, "SELECT a FROM t") == run(*session, "SELECT 7"));
+}
+
+TEST_CASE("stage: a change by key keeps the remedies around its columns") {
+  Database database;
+  const auto session = database.session();
+  REQUIRE(
+      script(*session,
+             "CREATE TABLE t (id INTEGER PRIMARY KEY, s, n); INSERT INTO t VALUES (1, 'abc', 4294967298), (2, 'abc', 4294967298);"
+             "UPDATE t SET s = substr(s, n) WHERE id = 1; UPDATE t SET s = substr(s, n) WHERE id > 1;") == "");
+  CHECK(run(*session, "SELECT count(*) FROM t WHERE s = ''") == run(*session, "SELECT 2"));
+}
+
+}  // namespace ddb::test::stage_change_tests
