@@ -85,6 +85,7 @@ class Closure {
     need_namespace_of(view.identity);
     add_uses(descriptor_of(view).uses);
     std::visit([&](const auto& object) { this->add_uses(object); }, descriptor_of(view).object);
+    if (view.record) std::visit([&](const auto& definition) { this->add_uses(definition); }, view.record->definition);
   }
 
   void add(const sql::Trigger& trigger) {
@@ -157,6 +158,7 @@ class Closure {
       add_uses(sql::ExpressionUses::decode(sql::parse_statement("(" + value + ")"), 0));
     }
   }
+  void add_uses(const sql::Recorded&) {}
   void add_uses(const sql::EnumDescriptor&) {}
   void add_uses(const sql::RangeTypeDescriptor&) {}
   void add_uses(const sql::NamespaceDescriptor&) {}

@@ -13,6 +13,7 @@
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/partition_tree.hpp"
 #include "sql/schema_text/policy_text.hpp"
+#include "sql/schema_text/record_text.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -30,12 +31,7 @@ bool is_among(const std::set<sql::PossibleName>& names, const auto& object) {
 
 /// The definition of a type or a function without its comment; empty: it is another object.
 std::string meaning_of(const sql::SchemaObject& object) {
-  const auto encoded = [](const auto& descriptor) -> std::string {
-    if constexpr (requires { descriptor.encode(std::string_view{}); }) return descriptor.encode(std::string_view{"it"});
-    else return {};
-  };
-  const bool has_one = sql::is_type_kind(object.kind()) || object.kind() == sql::ObjectKind::routine;
-  return has_one ? std::visit(encoded, descriptor_of(object).object) : "";
+  return object.record ? sql::printed_record("it", {object.record->definition}) : "";
 }
 
 }  // namespace

@@ -194,10 +194,22 @@ SqlResult<void> Session::lock_definition(std::string_view ddl) {
   return impl_->dispatcher.definitions().lock_ahead(parse_statement(ddl));
 }
 
+SqlResult<void> Session::define(const SchemaObject& object) {
+  if (auto settled = impl_->dispatcher.settle(); !settled) return settled;
+  const auto slices = impl_->executor.progress().time_slices();
+  return impl_->dispatcher.records().define(object);
+}
+
+SqlResult<void> Session::define(const Policy& policy) {
+  if (auto settled = impl_->dispatcher.settle(); !settled) return settled;
+  const auto slices = impl_->executor.progress().time_slices();
+  return impl_->dispatcher.records().define(policy);
+}
+
 SqlResult<void> Session::restate(std::span<const Restatement> restatements) {
   if (auto settled = impl_->dispatcher.settle(); !settled) return settled;
   const auto slices = impl_->executor.progress().time_slices();
-  return impl_->dispatcher.definitions().restate(restatements);
+  return impl_->dispatcher.records().restate(restatements);
 }
 
 void Session::forget_drawn_numbers() { impl_->executor.workspace().sequences().drawn().forget(); }

@@ -29,9 +29,11 @@ class StatementWatcher;
 class WriteTurn;
 struct DefaultsEdit;
 struct FragmentSummary;
+struct Policy;
 struct QueryFragment;
 struct Restatement;
 struct Schema;
+struct SchemaObject;
 
 /// Not thread-safe, but for interrupt(). Outside BEGIN every statement is a transaction of its own. It may run at another gateway
 /// (gateway/remote_session.hpp).
@@ -127,7 +129,11 @@ class Session {
   SqlResult<void> lock_definition(std::string_view ddl);
   /// 42501: the role may not run this definition. Nothing runs.
   SqlResult<void> may_define(std::string_view ddl);
-  /// Gives objects other texts, all at once, in the open transaction. No SQL can ask for this: the caller has checked the role's right to
+  /// Creates a routine or a type from its record in the open transaction, or replaces the one that has its id. 42501; 42P07.
+  SqlResult<void> define(const SchemaObject& object);
+  /// Creates a policy or a switch in the same way. The caller has locked the definition of its table.
+  SqlResult<void> define(const Policy& policy);
+  /// Gives objects other definitions, all at once, in the open transaction. No SQL can ask for this: the caller has checked the role's right to
   /// the change that they follow from, and knows that they hold for the stored rows.
   SqlResult<void> restate(std::span<const Restatement> restatements);
   /// K7: the client can only roll back, to the newest savepoint or further, so others need not wait for the rows that it has locked since.

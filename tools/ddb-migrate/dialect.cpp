@@ -17,6 +17,7 @@
 #include "pg/type/enumeration.hpp"
 #include "pg/type/types.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/schema_text/record_text.hpp"
 
 namespace ddb::migration {
 
@@ -237,7 +238,7 @@ class Rewriter {
     if (sql::to_lower(name).contains("int") && std::ranges::any_of(command.labels, is_number))
       return fail(Code::bad_data, "labels that are numbers are not supported in a type with \"int\" in its name",
                   "give the type another name");
-    if (command.kind == Kind::create) return emit(pg::Enumeration{name, command.labels}.create_text());
+    if (command.kind == Kind::create) return emit(sql::printed_record(name, {sql::EnumDescriptor{command.labels}}));
     auto type = pg::Enumeration::find(schema(), name);
     if (!type) return fail(Code::bad_data, "no such enumeration: " + name);
     auto& labels = type->labels;
@@ -247,7 +248,7 @@ class Rewriter {
     const auto at = command.neighbour.empty() ? labels.end() : std::ranges::find(labels, command.neighbour);
     if (!command.neighbour.empty() && at == labels.end()) return fail(Code::bad_data, "no such label: " + command.neighbour);
     labels.insert(command.neighbour.empty() || command.before ? at : at + 1, command.labels.back());
-    return emit_all({"DROP VIEW " + quote_name(type->name), type->create_text()});
+    return emit_all({"DROP VIEW " + quote_name(type->name), sql::printed_record(type->name, {sql::EnumDescriptor{labels}})});
   }
 
   Result<void> drop_type(const std::string& name, bool if_exists) {

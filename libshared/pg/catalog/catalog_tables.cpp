@@ -322,7 +322,7 @@ void pg_description(Rows& out, const Schema& schema) {
       out.add({oid_of(id) + sequence_oids, oid_of_class, 0, sql::key_sequence_of(table).comment});
   }
   for (const auto& [id, view] : schema.objects()) {
-    const std::string& comment = descriptor_of(view).comment;
+    const std::string& comment = comment_of(view);
     if (const auto address = comment.empty() ? std::nullopt : address_of(schema, view.name))
       out.add({(*address)[1], (*address)[0], 0, comment});
   }
@@ -477,7 +477,7 @@ std::string object_description(const sql::Schema& schema, std::string_view catal
   const sql::Table* const keyed = catalog.empty() || catalog == "pg_class" ? table_of_oid(schema, oid) : nullptr;
   if (keyed != nullptr && oid == oid_of(keyed->id) + sequence_oids) return sql::key_sequence_of(*keyed).comment;
   for (const auto& [id, view] : schema.objects()) {
-    const std::string& comment = descriptor_of(view).comment;
+    const std::string& comment = comment_of(view);
     const bool may_be_it = !comment.empty() && (oid_of(id) == oid || made_type(schema, view.name));  // a type has its own number
     const auto address = may_be_it ? address_of(schema, view.name) : std::nullopt;
     if (address && (*address)[1] == oid && (catalog.empty() || (relation != nullptr && relation->oid == (*address)[0])))

@@ -12,6 +12,7 @@
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/policy_text.hpp"
+#include "sql/schema_text/record_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {
@@ -92,6 +93,13 @@ void Definer::lock(const std::string& name, bool alone) {
   must(locked);
 }
 
+void Definer::lock(const sql::SchemaObject& object) {
+  begin();
+  auto locked = connection_->lock_definition("DROP VIEW " + sql::quote_name(object.name));
+  if (!locked) reword(locked.error(), state_.timed_out);
+  must(locked);
+}
+
 void Definer::switch_triggers(const std::string& table, const DisableTriggers& trigger_switch) {
   const auto schema = with_temporaries();
   const sql::Table* const found = schema->find_table(table);
@@ -166,15 +174,33 @@ void Definer::restate(std::vector<sql::Restatement> restatements) {
   if (restatements.empty()) return;
   const auto stored = schema();
   for (sql::Restatement& one : restatements)
-    if (const auto view = stored->objects().find(one.id); view != stored->objects().end())
+    if (const auto view = stored->objects().find(one.id); one.is_text() && view != stored->objects().end())
       one.sql = sql::with_object_comment(one.sql, descriptor_of(view->second).comment);
   restate_exactly(restatements);
 }
 
 void Definer::restate_exactly(const std::vector<sql::Restatement>& restatements) {
   begin();
-  for (const sql::Restatement& one : restatements) must(planner_.add_functions_for(one.sql));
-  auto done = connection_->restate(restatements);
+  for (const sql::Restatement& one : restatements)
+    if (one.is_text()) must(planner_.add_functions_for(one.sql));
+  check_stored(connection_->restate(restatements));
+}
+
+void Definer::store(const sql::SchemaObject& object) {
+  begin();
+  check_stored(connection_->define(object));
+}
+
+void Definer::store(const sql::Policy& policy) {
+  begin();
+  check_stored(connection_->define(policy));
+}
+
+void Definer::redefine(const sql::SchemaObject& object, sql::ObjectRecord::Definition definition) {
+  restate_exactly({sql::Restatement::of(sql::with_definition(object, std::move(definition)))});
+}
+
+void Definer::check_stored(SqlResult<void> done) {
   if (!done) reword(done.error(), state_.timed_out);
   must(unplaced(done));
   schemas_.doubt_temporaries();

@@ -86,9 +86,15 @@ class Definer {
   /// The same of texts that ddb has written in PostgreSQL's dialect, to which ddb.strict does not apply.
   void perform_all(const std::vector<std::string>& statements);
 
-  /// Gives objects other texts, as a part of the open or the implicit transaction. The caller has checked the role's rights.
+  /// Stores a routine or a type, new or in place of the one with its id, in the open or the implicit transaction. 42501.
+  void store(const sql::SchemaObject& object);
+  /// The same of a new policy, whose table is locked.
+  void store(const sql::Policy& policy);
+  /// Gives a routine or a type another definition, as restate() does.
+  void redefine(const sql::SchemaObject& object, sql::ObjectRecord::Definition definition);
+  /// Gives objects other definitions, as a part of the open or the implicit transaction. The caller has checked the role's rights.
   void restate_exactly(const std::vector<sql::Restatement>& restatements);
-  /// The same, but views, types, routines and schemas keep their comments.
+  /// The same, but the new texts of views and schemas keep their comments.
   void restate(std::vector<sql::Restatement> restatements);
   /// A constraint that was given no name is called after its columns and its place. Stores those names if they would change when
   /// another constraint is dropped, or this column is renamed.
@@ -98,6 +104,8 @@ class Definer {
 
   /// Waits for other definitions of a table (SC13). `alone`: one statement follows, which needs no transaction around it.
   void lock(const std::string& name, bool alone = false);
+  /// The same of a routine or a type, in the open or the implicit transaction. Afterwards schema() may have another version of it.
+  void lock(const sql::SchemaObject& object);
   /// ENABLE and DISABLE TRIGGER, for this session. 42P01, 42501.
   void switch_triggers(const std::string& table, const DisableTriggers& trigger_switch);
   /// No trigger fires: to clients these rows stay where they are, or vanish with their table.
@@ -110,6 +118,8 @@ class Definer {
   std::string stating(std::string create, sql::ObjectIdentity identity);
 
  private:
+  void check_stored(SqlResult<void> done);
+
   SessionState& state_;
   SqlConnection& connection_;
   SchemaView& schemas_;

@@ -9,7 +9,6 @@
 #include "pg/define/stored_expression.hpp"
 #include "pg/definer/partition_store.hpp"
 #include "pg/definer/planned_change.hpp"
-#include "pg/parse/folding.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/domains.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -27,21 +26,18 @@ bool is_replaced_by(const Domain::Clause& clause, const ChangeDomain& change) {
          (clause.kind == "CONSTR_NOTNULL" || clause.kind == "CONSTR_NULL");
 }
 
-/// Each CHECK gets its name, which would depend on the others.
 std::string changed_domain(const Domain& domain, const ChangeDomain& change) {
-  sql::Edits edits{domain.definition};
-  for (const Domain::Clause& one : domain.clauses()) {
-    const bool is_renamed = change.kind == DomainVerb::rename_check && one.name == change.name;
-    if (is_replaced_by(one, change)) edits.replace(one.begin, one.end, "");
-    else if (!one.name.empty())
-      edits.replace(one.begin, one.body, "CONSTRAINT " + sql::quote_name(is_renamed ? change.text : one.name) + " ");
-  }
-  std::string text = with_single_spaces(edits.apply());
-  if (change.kind == DomainVerb::set_default && !change.text.empty()) text += " DEFAULT " + change.text;
-  if (change.kind == DomainVerb::set_not_null) text += " NOT NULL";
-  if (change.kind == DomainVerb::add_check)
-    text += fmt::format(" CONSTRAINT {} CHECK ({})", sql::quote_name(change.name), change.text);
-  return text;
+  std::vector<Domain::Clause> clauses = domain.clauses();
+  std::erase_if(clauses, [&](const Domain::Clause& one) { return is_replaced_by(one, change); });
+  for (Domain::Clause& one : clauses)
+    if (change.kind == DomainVerb::rename_check && one.name == change.name) one.name = change.text;
+  const auto add = [&](std::string kind, std::string name, std::string text) {
+    clauses.push_back({.kind = std::move(kind), .name = std::move(name), .text = std::move(text)});
+  };
+  if (change.kind == DomainVerb::set_default && !change.text.empty()) add("CONSTR_DEFAULT", "", "DEFAULT " + change.text);
+  if (change.kind == DomainVerb::set_not_null) add("CONSTR_NOTNULL", "", "NOT NULL");
+  if (change.kind == DomainVerb::add_check) add("CONSTR_CHECK", change.name, "CHECK (" + change.text + ")");
+  return domain.with_clauses(clauses);
 }
 
 /// True if values of the type, or their parts, have this domain.
@@ -105,7 +101,7 @@ void DomainDefiner::step(const std::string& name, ChangeDomain change) {
     if (is_within && narrows && !state().settings.strictness().allows(sql::Leniency::nested_domain))
       stop("0A000", fmt::format(R"(cannot alter type "{}" because column "{}.{}" uses it)", name, table, rules.column));
   PlannedChange{*this, {{depend::Change::Verb::redefine, view.name}}}.run(
-      [&] { restate({{view.id, Domain{view.name, changed_domain(*domain, change)}.create_text()}}); });
+      [&] { redefine(view, sql::DomainDescriptor{changed_domain(*domain, change)}); });
   if (change.kind == DomainVerb::add_check) must(unplaced(planner().read("SELECT NULL::" + qualified_name(*schema, name))));
   for (const auto& [table, rules, is_within] : columns) {
     if (!is_within) change_rules(table, rules);

@@ -25,6 +25,7 @@
 #include "sql/schema_text/comments.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/record_text.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg {
@@ -187,7 +188,7 @@ void ObjectDefiner::step(const std::string& name, const AlterRoutine& change) {
     perform(*Statement::of_command({}, RoutineCommand{FunctionCommand{std::move(routine), true}}));
     return;
   }
-  PlannedChange{*this, {{depend::Change::Verb::redefine, name}}}.run([&] { restate({{view->id, routine.create_text()}}); });
+  PlannedChange{*this, {{depend::Change::Verb::redefine, name}}}.run([&] { redefine(*view, routine.descriptor()); });
 }
 
 void ObjectDefiner::step(const std::string& name, const DeferForeignKey& change) {
@@ -292,7 +293,10 @@ void ObjectDefiner::step(const std::string& object, const SetComment& change) {
   if (!owned && owned.error().sqlstate == "42501" && state().settings.strictness().allows(sql::Leniency::discarded_comment))
     return notice(Severity::warning, "01000", "the comment is discarded: " + owned.error().error.message);
   must(owned);
-  restate_exactly({{view->id, sql::with_object_comment(view->sql, change.text)}});
+  if (!view->record) return restate_exactly({{view->id, sql::with_object_comment(view->sql, change.text)}});
+  sql::ObjectRecord record = *view->record;
+  record.comment = change.text;
+  restate_exactly({sql::Restatement::of(sql::record_object(view->id, view->name, std::move(record)))});
 }
 
 }  // namespace ddb::pg

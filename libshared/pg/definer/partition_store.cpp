@@ -99,7 +99,7 @@ PartitionStore::Attached PartitionStore::take_triggers(const std::string& relati
 
 void PartitionStore::give_triggers(const Attached& taken) {
   for (const auto& [relation, policy] : taken.policies)
-    if (DDB_KEEPS("SE13.attach")) execute({sql::new_policy_text(policy, *stored(), relation)});
+    if (DDB_KEEPS("SE13.attach")) store(sql::new_policy(policy, *stored(), relation));
   for (const sql::Trigger& trigger : taken.triggers) {
     const auto schema = stored();
     const std::string& relation = descriptor_of(trigger).relation;

@@ -66,8 +66,8 @@ void PolicyDefiner::step(const std::string& table, const SwitchRowSecurity& chan
   std::vector<std::string> statements;
   for (const sql::Policy* const one : schema->policies_on(table))
     if (one->kind == wanted.kind) statements.push_back("DROP TRIGGER " + sql::quote_name(one->trigger));
-  if (change.on) statements.push_back(sql::new_policy_text(wanted, *schema, table));
   execute(statements);
+  if (change.on) store(sql::new_policy(wanted, *schema, table));
 }
 
 /// With the names of its roles, if these exist and its expressions make sense.
@@ -117,8 +117,9 @@ void PolicyDefiner::step(const std::string& table, const ChangePolicy& change) {
   if (!said.roles.empty()) next.roles = said.roles;
   if (!said.visible.empty()) next.visible = said.visible;
   if (!said.check.empty()) next.check = said.check;
-  statements.push_back(sql::new_policy_text(checked(table, std::move(next)), *schema, table));
+  next = sql::new_policy(checked(table, std::move(next)), *schema, table);
   execute(statements);
+  store(next);
 }
 
 }  // namespace ddb::pg

@@ -21,6 +21,7 @@
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema/schema_part.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/record_text.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg {
@@ -184,7 +185,7 @@ std::string RoutineDefiner::define_temporary(const Routine& routine, bool replac
   const auto removed = std::erase_if(routines, [&](const sql::SchemaObject& one) { return replaces && one.name == name; });
   if (removed == 0 && std::ranges::count(routines, name, &sql::SchemaObject::name) > 0)
     stop("42723", "function \"" + routine.name + "\" already exists with same argument types");
-  routines.push_back({.name = name, .sql = routine.create_text()});
+  routines.push_back(sql::record_object(0, name, {routine.descriptor()}));
   return "CREATE " + routine.kind();
 }
 
@@ -192,7 +193,12 @@ std::string RoutineDefiner::define_routine(const FunctionCommand& command, bool 
   const Routine& routine = command.routine;
   if (state().settings.is_on("check_function_bodies")) check_result(routine, *with_temporaries());
   if (routine.name.starts_with(temporary_prefix)) return define_temporary(routine, command.replaces);
-  const auto schema = this->schema();
+  const bool own = is_own(alone);
+  auto schema = this->schema();
+  if (const sql::SchemaObject* const former = command.replaces ? stored_as(routine, *schema) : nullptr) {
+    lock(*former);
+    schema = this->schema();
+  }
   const sql::SchemaObject* const stored = stored_as(routine, *schema);
   const bool exists = stored != nullptr;
   if (exists && !command.replaces) stop("42723", "function \"" + routine.name + "\" already exists with same argument types");
@@ -200,10 +206,9 @@ std::string RoutineDefiner::define_routine(const FunctionCommand& command, bool 
   if (before && before->name != routine.name)
     stop("42723", exists_already("function", before->name), "the names of functions must differ in more than case");
   if (before && before->aggregate.has_value() != routine.aggregate.has_value()) stop("42809", "cannot change routine kind");
-  std::vector statements{sql::with_object_comment(routine.create_text(), exists ? descriptor_of(*stored).comment : "")};
-  if (exists) statements.insert(statements.begin(), "DROP VIEW " + sql::quote_name(stored->name));
+  const sql::SchemaObject made = sql::record_object(exists ? stored->id : 0, routine.stored_name(),
+                                                    {routine.descriptor(), exists ? comment_of(*stored) : ""});
   const bool renews = before && before->volatility == 'i' && (before->body != routine.body || before->strict != routine.strict);
-  const bool own = is_own(alone);
   std::vector<depend::Change> changes;
   if (!exists) {
     for (std::string& other : DropFunctionCommand::Name{routine.name, std::nullopt}.views_in(*schema))
@@ -219,11 +224,9 @@ std::string RoutineDefiner::define_routine(const FunctionCommand& command, bool 
     stop("42P13", "cannot change return type of existing function");
   if (returns_other || (before && before->volatility != routine.volatility))
     changes.push_back({depend::Change::Verb::redefine, stored->name});
-  PlannedChange planned{*this, changes};
-  if (exists) planned.run([&] { replace(*stored, *schema, statements); });
-  else planned.run(statements, alone);
+  PlannedChange{*this, changes}.run([&] { store(made); });
   if (renews) renew_copies(routine);
-  if (exists && own) commit();
+  if (own) commit();
   return "CREATE " + routine.kind();
 }
 

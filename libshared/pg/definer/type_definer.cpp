@@ -14,10 +14,10 @@
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/list_text.hpp"
-#include "pg/type/range.hpp"
 #include "pg/type/types.hpp"
 #include "sql/schema/schema_part.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
+#include "sql/schema_text/record_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {
@@ -87,13 +87,17 @@ std::string TypeDefiner::define_type(const TypeCommand& command, bool alone) {
   for (const Composite::Attribute& one : command.attributes)
     if (type_written(*schema, one.type).oid == oid::unknown || schema->find_table(one.type) != nullptr)
       stop("42704", is_missing("type", one.type));
-  const Enumeration labels{name, command.labels};
-  must(labels.check_storable());
-  run_together({command.kind == Change::range     ? RangeType{name, command.element}.create_text()
-                : command.kind == Change::compose ? Composite{name, command.attributes}.create_text()
-                                                  : labels.create_text()},
-               alone);
+  must(Enumeration{name, command.labels}.check_storable());
+  if (command.kind == Change::range) create(name, sql::RangeTypeDescriptor{command.element}, alone);
+  else if (command.kind == Change::compose) create(name, sql::CompositeDescriptor{command.attributes}, alone);
+  else create(name, sql::EnumDescriptor{command.labels}, alone);
   return "CREATE TYPE";
+}
+
+void TypeDefiner::create(const std::string& name, sql::ObjectRecord::Definition definition, bool alone) {
+  const bool own = is_own(alone);
+  store(sql::record_object(0, name, {std::move(definition)}));
+  if (own) commit();
 }
 
 void TypeDefiner::drop_types(const std::vector<std::string>& names, bool if_exists, bool cascades, bool alone) {
@@ -150,7 +154,8 @@ void TypeDefiner::change_labels(const TypeCommand& command) {
                type->name, table),
            "drop that first, or add the label at the end");
   type->labels.insert(type->labels.begin() + static_cast<ptrdiff_t>(place), made);
-  PlannedChange{*this, {{depend::Change::Verb::redefine, view.name}}}.run([&] { restate({{view.id, type->create_text()}}); });
+  PlannedChange{*this, {{depend::Change::Verb::redefine, view.name}}}.run(
+      [&] { redefine(view, sql::EnumDescriptor{type->labels}); });
 }
 
 /// To clients the values stay the same, so no trigger fires and no foreign key acts. A CHECK may compare two columns, so all change at once.
@@ -205,7 +210,7 @@ void TypeDefiner::step(const std::string& type, const ChangeAttribute& change) {
   const sql::SchemaObject& view = *schema->find_object(type);
   check_owner(view);
   PlannedChange{*this, {{verb, view.name, sql::Reference::Kind::column, change.name}}}.run(
-      [&] { restate({{view.id, composite->create_text()}}); });
+      [&] { redefine(view, sql::CompositeDescriptor{composite->attributes}); });
 }
 
 std::string TypeDefiner::define_domains(const DomainCommand& command, bool alone) {
@@ -216,7 +221,8 @@ std::string TypeDefiner::define_domains(const DomainCommand& command, bool alone
     if (command.creates || Domain::find(*schema, one.name)) names.push_back(one.name);
     else skip(command.if_exists, "42704", is_missing("type", one.name));
   }
-  if (command.creates) return run_together({command.domains.front().create_text()}, alone), "CREATE DOMAIN";
+  if (command.creates)
+    return create(names.front(), sql::DomainDescriptor{command.domains.front().definition}, alone), "CREATE DOMAIN";
   drop_types(names, command.if_exists, command.cascades, alone);
   return "DROP DOMAIN";
 }

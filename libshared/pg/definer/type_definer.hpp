@@ -19,6 +19,7 @@ class TypeDefiner : public Definer {
   void follow_row_type(const sql::Table& table, bool adds);
 
  private:
+  void create(const std::string& name, sql::ObjectRecord::Definition definition, bool alone);
   void drop_types(const std::vector<std::string>& names, bool if_exists, bool cascades, bool alone);
   void change_labels(const TypeCommand& command);
   void relabel_rows(uint32_t type, const std::string& label, const std::string& new_label);

@@ -16,6 +16,7 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/record_text.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg::depend {
@@ -59,7 +60,9 @@ class EarlierBinder {
   void bind_domain(const sql::SchemaObject& view) {
     const std::string text = fmt::format("{}{}", domain_head, Domain::of(view)->definition);
     const std::string bound = with_bound_calls(text, {Dependent::Kind::domain, view.name, view.name});
-    if (bound != text) restate(view, Domain{view.name, bound.substr(domain_head.size())}.create_text());
+    if (bound == text) return;
+    out_.bound.push_back(
+        sql::Restatement::of(sql::with_definition(view, sql::DomainDescriptor{bound.substr(domain_head.size())})));
   }
 
   void bind_trigger(const sql::Trigger& trigger) {

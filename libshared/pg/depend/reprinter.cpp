@@ -21,7 +21,7 @@
 #include "pg/type/identifier.hpp"
 #include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/identities.hpp"
-#include "sql/schema_text/policy_text.hpp"
+#include "sql/schema_text/record_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
@@ -69,11 +69,12 @@ class Reprinter {
     for (const Change& change : plan_.changes)
       if (change.verb == Change::Verb::rename && change.kind == Use::object && Partition::find(before_, change.object))
         for (auto& [id, trigger] : after_.triggers) trigger.sql = with_renamed_partition(trigger, change.object, change.new_name);
+    for (const auto& [id, name] : routine_names_) rename_record(after_.routines.at(id), name);
     collect(before_.objects(), after_.objects());
     collect(before_.tables, after_.tables);
     collect(before_.triggers, after_.triggers);
     for (const auto& [id, policy] : after_.policies)
-      if (policy != before_.policies.at(id)) out_.restatements.push_back({id, sql::as_trigger(policy, after_).sql});
+      if (policy != before_.policies.at(id)) out_.restatements.push_back(sql::Restatement::of(policy));
     for (const auto& [id, checks] : relaxed_) relax(after_.tables.at(id), checks);
     return std::move(out_);
   }
@@ -95,12 +96,17 @@ class Reprinter {
     }
   }
 
+  static sql::Restatement restatement_of(const auto& object) { return {object.id, object.sql}; }
+  static sql::Restatement restatement_of(const sql::SchemaObject& object) {
+    return object.record ? sql::Restatement::of(object) : sql::Restatement{object.id, object.sql};
+  }
+
   template <class Objects>
   void collect(const Objects& before, const Objects& after) {
     for (const auto& [id, is] : after) {
       const auto& was = before.at(id);
       if (&was == &is) continue;
-      if (was.sql != is.sql) out_.restatements.push_back({id, is.sql});
+      if (was.sql != is.sql) out_.restatements.push_back(restatement_of(is));
       if constexpr (requires { is.indexes; }) collect_indexes(was, is);
     }
   }
@@ -144,25 +150,26 @@ class Reprinter {
             .spells_casts = reading_.spells_casts};
   }
 
-  /// An unnamed CHECK is called after its domain, and has to keep that name.
-  static Domain with_named_checks(const Domain& domain) {
-    sql::Edits edits{domain.definition};
-    for (const Domain::Clause& one : domain.clauses())
-      if (!one.name.empty()) edits.replace(one.begin, one.body, "CONSTRAINT " + sql::quote_name(one.name) + " ");
-    return {domain.name, edits.apply()};
+  void rename_record(sql::SchemaObject& object, const std::string& name) const {
+    sql::ObjectRecord record = object.record.value();
+    // An unnamed CHECK is called after its domain, and has to keep that name.
+    if (const auto domain = Domain::of(object))
+      record.definition = sql::DomainDescriptor{domain->with_clauses(domain->clauses())};
+    object = sql::record_object(object.id, name, std::move(record));
   }
 
   void rename(sql::SchemaObject& view, const Change& change) const {
-    if (change.kind == Use::object) {
-      if (const auto domain = Domain::of(view)) view.sql = with_named_checks(*domain).create_text();
+    if (change.kind == Use::object && view.record) {
+      rename_record(view, change.new_name);
+    } else if (change.kind == Use::object) {
       replace_part(view.sql, sql::parse_statement(view.sql).at(2), sql::quote_name(view.name = change.new_name));
       view.identity = {view.kind()};
     } else if (auto type = Enumeration::of(view)) {
       std::ranges::replace(type->labels, change.part, change.new_name);
-      view.sql = type->create_text();
+      view = with_definition(view, sql::EnumDescriptor{type->labels});
     } else if (auto record = Composite::of(view)) {
       record->attributes.at(record->place(change.part).value()).name = change.new_name;
-      view.sql = record->create_text();
+      view = with_definition(view, sql::CompositeDescriptor{record->attributes});
     } else if (view.kind() != sql::ObjectKind::partition) {
       sql::ViewText text = sql::ViewText::decode(view.sql);
       text.columns = column_names_of(view, reading_);
@@ -183,8 +190,7 @@ class Reprinter {
       case Part::view: return one.form == Dependent::Form::unbound ? print_unbound_view(one) : print_query(one);
       case Part::routine: return print_routine(one);
       case Part::attribute: return print_attribute(one);
-      case Part::domain:
-        return void(view_of(one).sql = Domain{view_of(one).name, printed(one, Spelling::stored, domain_head)}.create_text());
+      case Part::domain: return redefine(one, sql::DomainDescriptor{printed(one, Spelling::stored, domain_head)});
       case Part::trigger: return print_trigger(one);
       case Part::rule: return one.form == Dependent::Form::unbound ? print_rule(one) : print_rule_part(one);
       case Part::policy: return print_policy(one);
@@ -248,18 +254,24 @@ class Reprinter {
     if (sql::ViewText::decode(stored) == sql::ViewText::decode(view.sql)) view.sql = stored;
   }
 
+  void redefine(const Dependent& one, sql::ObjectRecord::Definition definition) {
+    sql::SchemaObject& object = view_of(one);
+    object = with_definition(object, std::move(definition));
+  }
+
   void print_routine(const Dependent& one) {
     if (before_.find_routine(one.holder) == nullptr) return;  // CREATE OR REPLACE has spelled its types otherwise
-    sql::SchemaObject& view = view_of(one);
+    const uint64_t id = view_of(one).id;
     Routine routine = must(Routine::read(printed(one, Spelling::stored)));
-    routine.definer = Routine::of(before_.routines.at(view.id))->definer;  // the words alone do not give an owner's rights
-    view.sql = routine.create_text();
+    routine.definer = Routine::of(before_.routines.at(id))->definer;  // the words alone do not give an owner's rights
+    redefine(one, routine.descriptor());
+    routine_names_[id] = routine.stored_name();
   }
 
   void print_attribute(const Dependent& one) {
     Composite type = Composite::of(view_of(one)).value();
     type.attributes.at(type.place(one.name).value()).type = printed(one, Spelling::stored, type_head);
-    view_of(one).sql = type.create_text();
+    redefine(one, sql::CompositeDescriptor{type.attributes});
   }
 
   void print_trigger(const Dependent& one) {
@@ -373,6 +385,8 @@ class Reprinter {
   std::set<uint64_t> rebuilt_;                         // indexes
   std::map<uint64_t, std::set<std::string>> relaxed_;  // names of CHECKs, by table
   std::map<uint64_t, sql::RuleSource> rules_;          // printed and not yet translated, by trigger
+  /// A stored name has the types of the arguments. It changes last, because the plan's references have the former one.
+  std::map<uint64_t, std::string> routine_names_;
   Reprint out_;
 };
 

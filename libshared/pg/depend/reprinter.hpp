@@ -1,4 +1,4 @@
-// Writes the new texts that a plan calls for. It has no effects.
+// Writes the new definitions that a plan calls for. It has no effects.
 #pragma once
 
 #include <string>
@@ -23,7 +23,7 @@ struct Reprint {
   std::vector<Rebuild> rebuilds = {};
 };
 
-/// Of the dependents, and of the renamed objects that are stored as views. reading.schema is the stored one, in which tables and their
+/// Of the dependents, and of the renamed views, types and routines. reading.schema is the stored one, in which tables and their
 /// columns have been changed already. Throws a queries::Refusal that names a dependent which does not fit any more.
 Reprint reprint(const ChangePlan& plan, const Reading& reading);
 

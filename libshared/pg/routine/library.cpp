@@ -26,6 +26,7 @@
 #include "sql/row/time_slice.hpp"
 #include "sql/schema_text/identities.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/record_text.hpp"
 #include "sql/schema_text/sqlite_features.hpp"
 #include "sql/write/typed_values.hpp"
 
@@ -94,7 +95,7 @@ class SessionHost final : public PlainHost, public sql::Routines {
 
   void use_schema(sqlite3* db, const sql::Schema& schema) override {
     db_ = db;
-    for (const auto& [id, view] : schema.objects())
+    for (const auto& [id, view] : schema.views)
       if (sql::calls_routine(view.sql)) prepare_for(TableFunctions::called_by(view));
   }
   std::optional<Traits> traits_of(const sql::Trigger& trigger) override { return interpreter_.traits_of(trigger); }
@@ -179,14 +180,15 @@ class PrivateHost final : public PlainHost {
  public:
   explicit PrivateHost(std::string_view definitions) {
     sql::Schema all;
-    const auto add = [&](const std::string& create) {
-      const std::vector<std::string> names = sql::parse_statement(create).head.object;
-      if (!names.empty() && all.find_object(names.back()) == nullptr)
-        all.put({.id = all.next_id++, .name = names.back(), .sql = create});
+    const auto add = [&](sql::SchemaObject object) {
+      object.id = all.next_id++;
+      if (all.find_object(object.name) == nullptr) all.put(std::move(object));
     };
     for (const auto& definition : array_of(definitions)) {
-      const auto routine = Routine::read(definition.value_or(""));  // or else it is the stored text of a type
-      add(routine ? routine->create_text() : definition.value_or(""));
+      const std::string text = definition.value_or("");
+      if (const auto routine = Routine::read(text)) add(sql::record_object(0, routine->stored_name(), {routine->descriptor()}));
+      else if (const auto names = sql::parse_statement(text).head.object; !names.empty())  // the printed text of a type
+        add({.name = names.back(), .sql = text});
     }
     sql::identify_with_namespaces(all);
     schema_ = sql::sealed(std::move(all));

@@ -1,5 +1,6 @@
 #include "pg/translate/domain.hpp"
 
+#include "pg/parse/folding.hpp"
 #include "pg/parse/source_text.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/rewrite/rewriter.hpp"
@@ -16,8 +17,6 @@ std::optional<Domain> Domain::find(const sql::Schema& schema, std::string_view n
   const sql::SchemaObject* const view = schema.find_type(name);
   return view == nullptr ? std::nullopt : of(*view);
 }
-
-std::string Domain::create_text() const { return sql::DomainDescriptor{definition}.encode(name); }
 
 std::string Domain::as_array() const {
   return std::string{definition}.insert(sql::DomainDescriptor{definition}.base_type().size(), "[]");
@@ -54,8 +53,22 @@ std::vector<Domain::Clause> Domain::clauses() const {
     for (int number = 1; !one.name.empty() && std::ranges::count(out, one.name, &Clause::name) > 0; ++number)
       one.name = usual + std::to_string(number);
     find_values(all.at(i), head.size(), one.values);
+    one.text = definition.substr(one.body, one.end - one.body);
     out.push_back(std::move(one));
   }
+  return out;
+}
+
+std::string Domain::with_clauses(const std::vector<Clause>& wanted) const {
+  std::string out;
+  const auto add = [&](std::string_view part) {
+    const std::string words = with_single_spaces(part);
+    if (!words.empty()) out += (out.empty() ? "" : " ") + words;
+  };
+  size_t behind = 0;
+  for (const Clause& one : clauses()) add(definition.substr(behind, one.begin - behind)), behind = one.end;
+  add(definition.substr(behind));
+  for (const Clause& one : wanted) add((one.name.empty() ? "" : "CONSTRAINT " + sql::quote_name(one.name) + " ") + one.text);
   return out;
 }
 

@@ -18,7 +18,6 @@ struct Domain {
 
   static std::optional<Domain> of(const sql::SchemaObject& view);
   static std::optional<Domain> find(const sql::Schema& schema, std::string_view name);
-  std::string create_text() const;
   /// Returns the definition with an array of the type below in place of that type.
   std::string as_array() const;
   /// A DEFAULT, NULL, NOT NULL or CHECK in the definition.
@@ -29,8 +28,12 @@ struct Domain {
     size_t body = 0;  // behind CONSTRAINT and the name
     size_t end = 0;
     std::vector<size_t> values = {};  // where it says VALUE
+    std::string text = {};            // from `body` to `end`
   };
   std::vector<Clause> clauses() const;
+  /// Returns a definition with the same type and collation, and the names and texts of these clauses. It spells the name of each
+  /// CHECK, which would otherwise depend on the domain's name and on the other CHECKs.
+  std::string with_clauses(const std::vector<Clause>& wanted) const;
   /// Returns what follows DEFAULT or CHECK, with this column in place of VALUE.
   std::string expression(const Clause& clause, std::string_view column) const;
   /// What earlier releases have called each unnamed CHECK, in whichever table.

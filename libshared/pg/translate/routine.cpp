@@ -299,8 +299,6 @@ Routine Routine::transition() const {
   return out;
 }
 
-std::string Routine::create_text() const { return sql::RoutineDescriptor{definition, definer}.encode(stored_name()); }
-
 std::optional<Routine> Routine::of(const sql::SchemaObject& view) {
   const auto* const stored = sql::object_as<sql::RoutineDescriptor>(view);
   if (stored == nullptr) return std::nullopt;

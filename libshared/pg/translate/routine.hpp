@@ -1,4 +1,4 @@
-// Functions, procedures, aggregates and triggers that clients define, read from the sources that their descriptors have.
+// Functions, procedures, aggregates and triggers that clients define, read from their stored sources.
 #pragma once
 
 #include <optional>
@@ -35,7 +35,7 @@ struct Routine : queries::Callee {
   std::string kind() const { return aggregate ? "AGGREGATE" : procedure ? "PROCEDURE" : "FUNCTION"; }
   /// Of an aggregate: the function that takes the state and the arguments, and returns the next state.
   Routine transition() const;
-  std::string create_text() const;
+  sql::RoutineDescriptor descriptor() const { return {definition, definer}; }
   /// "integer, text": the same for all spellings of its arguments' types.
   std::string signature() const;
 

@@ -100,8 +100,6 @@ Composite Composite::of(const sql::Table& table, const sql::Schema& schema) {
   return out;
 }
 
-std::string Composite::create_text() const { return sql::CompositeDescriptor{attributes}.encode(name); }
-
 uint32_t Composite::type() const { return type_of_composite(name); }
 
 std::optional<size_t> Composite::place(std::string_view attribute) const {

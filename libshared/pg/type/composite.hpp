@@ -36,7 +36,6 @@ struct Composite {
   static std::optional<Composite> find(const sql::Schema& schema, uint32_t type);
   static Composite of(const sql::Table& table, const sql::Schema& schema);
 
-  std::string create_text() const;
   uint32_t type() const;
   /// From zero; nullopt: it has no such attribute.
   std::optional<size_t> place(std::string_view attribute) const;

@@ -25,8 +25,6 @@ std::optional<Enumeration> Enumeration::find(const sql::Schema& schema, uint32_t
   return std::nullopt;
 }
 
-std::string Enumeration::create_text() const { return sql::EnumDescriptor{labels}.encode(name); }
-
 uint32_t Enumeration::type() const { return type_of_enumeration(name); }
 
 std::optional<size_t> Enumeration::place(std::string_view label) const {

@@ -21,7 +21,6 @@ struct Enumeration {
   static std::optional<Enumeration> find(const sql::Schema& schema, std::string_view name);
   static std::optional<Enumeration> find(const sql::Schema& schema, uint32_t type);
 
-  std::string create_text() const;
   uint32_t type() const;
   /// 0A000: its columns would not keep its labels.
   SqlResult<void> check_storable() const;

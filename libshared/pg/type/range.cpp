@@ -81,8 +81,6 @@ std::optional<RangeType> RangeType::find(const sql::Schema& schema, uint32_t typ
   return std::nullopt;
 }
 
-std::string RangeType::create_text() const { return sql::RangeTypeDescriptor{element}.encode(name); }
-
 uint32_t RangeType::type() const { return type_of_made_range(name, element); }
 
 std::strong_ordering compare_elements(uint32_t type, std::string_view a, std::string_view b) {

@@ -62,7 +62,6 @@ struct RangeType {
   static std::optional<RangeType> find(const sql::Schema& schema, std::string_view name);
   static std::optional<RangeType> find(const sql::Schema& schema, uint32_t type);
 
-  std::string create_text() const;
   uint32_t type() const;
 };
 

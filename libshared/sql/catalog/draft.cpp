@@ -128,8 +128,9 @@ Result<void> Draft::alter(const AlterTable& wanted) {
 }
 
 Result<void> Draft::restate(std::span<const Restatement> restatements, const StatedIdentities& stated) {
-  if (auto reserved = ensure_ids(1); !reserved) return reserved;
-  auto after = restated_schema(*schema_, restatements, stated);
+  const auto created = static_cast<size_t>(std::ranges::count(restatements, uint64_t{0}, &Restatement::id));
+  if (auto reserved = ensure_ids(std::max<size_t>(created, 1)); !reserved) return reserved;
+  auto after = restated_schema(*schema_, restatements, next_id_, stated);
   if (!after) return std::unexpected(after.error());
   take(*std::move(after));
   shadow_.reset();

@@ -33,7 +33,7 @@ class Draft {
   Result<void> execute(std::string_view ddl, const Sample& sample, const StatedIdentities& stated = {});
   /// The same of a change that SQLite does not know.
   Result<void> alter(const AlterTable& wanted);
-  /// Gives objects other texts: see restated_schema().
+  /// Gives objects other definitions, and adds new records: see restated_schema().
   Result<void> restate(std::span<const Restatement> restatements, const StatedIdentities& stated = {});
 
   /// SC13: its changes, and its marks, become changes of this newer schema. On an error nothing has changed. conflict: as merge().

@@ -13,6 +13,7 @@
 #include "sql/catalog/schema_level.hpp"
 #include "sql/catalog/stored_access.hpp"
 #include "sql/row/attempts.hpp"
+#include "sql/schema_text/record_text.hpp"
 
 namespace ddb::sql {
 
@@ -224,6 +225,7 @@ Result<bool> Drafts::prepare(DraftTicket& ticket, const StoredSchema& seen, cons
   const StoredSchema& before = **open;
   DraftTicket next = ticket;
   next.record.changes = difference(before.schema, after);
+  omit_records_if_large(next.record.changes.objects);
   next.record.dropped = dropped;
   if (before.has_split_access) next.record.access_keys = access_changes({before.schema.access, true}, {after.access, true});
   else if (after.access && after.access != before.schema.access) next.record.access = {*after.access};

@@ -18,6 +18,7 @@
 #include "sql/schema_text/identities.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/policy_text.hpp"
+#include "sql/schema_text/record_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 #include "sql/statistics/stored_statistics.hpp"
@@ -71,6 +72,10 @@ template <class Object>
 Result<void> read_object(const env::MetaEntry& entry, Schema& schema) {
   auto object = codec::decode<Object>(entry.value);
   if (!object) return damaged(entry.key);
+  if constexpr (std::is_same_v<Object, SchemaObject>) {
+    if (object->record && object->kind() != ObjectKind::unstated && object->kind() != object->record->kind()) return damaged(entry.key);
+    read_record(*object);
+  }
   descriptor_of(*object);  // now, so that all copies of the schema share it
   if constexpr (std::is_same_v<Object, Table>) schema.tables.insert_or_assign(object->id, std::move(*object));
   else schema.put(std::move(*object));
@@ -117,6 +122,16 @@ void write_difference(std::string_view prefix, const Map& before, const Map& aft
   }
   for (const auto& [id, object] : before)
     if (!after.contains(id)) ops.push_back(erase(object_key(prefix, id)));
+}
+
+void write_objects(const AllObjects& before, const AllObjects& after, std::vector<env::MetaOp>& ops) {
+  std::vector<SchemaObject> changed;
+  for (const auto& [id, object] : after)
+    if (const auto old = before.find(id); old == before.end() || old->second != object) changed.push_back(object);
+  omit_records_if_large(changed);
+  for (const SchemaObject& object : changed) ops.push_back(put(object_key(view_prefix, object.id), codec::encode(object)));
+  for (const auto& [id, object] : before)
+    if (!after.contains(id)) ops.push_back(erase(object_key(view_prefix, id)));
 }
 
 Bytes migration_key(const OpenMigration& open) { return Bytes{migration_prefix} + open.name; }
@@ -281,7 +296,7 @@ Result<Revision> SchemaStore::save(const StoredSchema& before, const Schema& aft
   const bool splits = saves_split_access(before, after);
   ops.push_back(put(version_key, codec::encode(SchemaHead{after.version, after.next_id, {}, level_of(after, splits)})));
   write_difference(table_prefix, before.schema.tables, after.tables, ops);
-  write_difference(view_prefix, before.schema.objects(), after.objects(), ops);
+  write_objects(before.schema.objects(), after.objects(), ops);
   write_difference(trigger_prefix, before.schema.triggers, after.triggers, ops);
   if (auto done = write_policies(before.schema, after, ops); !done) return std::unexpected(done.error());
   write_open(before.schema, after, ops);

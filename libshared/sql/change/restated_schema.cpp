@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <set>
 
+#include "base/assert.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/statement.hpp"
+#include "sql/parse/text_definition.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema/shadow_reader.hpp"
@@ -21,14 +23,40 @@ Result<void> check_name_is_free(const Schema& schema, const std::string& was, co
   if (same_name(was, name)) return {};
   if (name.starts_with('$') || name.ends_with("$w") || to_lower(name).starts_with("sqlite_"))
     return fail(SqlState::reserved_name, "object name reserved for internal use: " + name);
-  if (schema.find_table(name) == nullptr && schema.find_object(name) == nullptr && schema.find_table_of_index(name) == nullptr)
+  if (schema.find_table(name) == nullptr && schema.find_object(name) == nullptr && schema.find_table_of_index(name) == nullptr &&
+      owner_of_part(schema, name) == nullptr)
     return {};
   return std::unexpected(
       Error{SqlState::duplicate_table, "table " + name + " already exists"}.with(Cause::duplicate_table, {.name = name}));
 }
 
-/// Sets texts and names, and adds the ids of the tables that change to `tables`.
+Result<void> put_record(SchemaObject object, Schema& schema) {
+  DDB_ASSERT(object.record.has_value());
+  const auto found = schema.objects().find(object.id);
+  const SchemaObject* const was = found != schema.objects().end() ? &found->second : nullptr;
+  if (object.id != 0 && was == nullptr) return std::unexpected(no_such_table(object.name));
+  if (auto free = check_name_is_free(schema, was != nullptr ? was->name : "", object.name); !free) return free;
+  object.identity = was != nullptr && was->name == object.name ? was->identity : ObjectIdentity{object.record->kind()};
+  if (was == nullptr) object.id = schema.next_id++;
+  schema.put(std::move(object));
+  return {};
+}
+
+Result<void> put_record(Policy policy, Schema& schema) {
+  if (!schema.has_relation(policy.table) || (policy.id != 0 && !schema.policies.contains(policy.id)))
+    return fail(Code::conflict, "the table of " + policy.trigger + " has changed", "restart the transaction");
+  if (const uint64_t namesake = schema.trigger_id(policy.trigger); namesake != 0 && namesake != policy.id)
+    return fail(SqlState::duplicate_table, "trigger " + policy.trigger + " already exists");
+  if (policy.id == 0) policy.id = schema.next_id++;
+  const uint64_t id = policy.id;
+  schema.policies.insert_or_assign(id, std::move(policy));
+  return {};
+}
+
+/// Sets definitions and names, and adds the ids of the tables that change to `tables`.
 Result<void> put_restatement(const Restatement& one, Schema& schema, std::set<uint64_t>& tables) {
+  if (const auto* const object = std::get_if<SchemaObject>(&one.record)) return put_record(*object, schema);
+  if (const auto* const policy = std::get_if<Policy>(&one.record)) return put_record(*policy, schema);
   const ParsedStatement s = parse_statement(one.sql);
   if (s.head.object.empty() || !is_blank(s.text.substr(s.tail)))
     return fail(SqlState::syntax_error, "this is no definition: " + one.sql);
@@ -87,9 +115,11 @@ Result<void> check_restated_trigger(const Trigger& trigger, const Schema& schema
 
 }  // namespace
 
-Result<Schema> restated_schema(const Schema& schema, std::span<const Restatement> restatements, const StatedIdentities& stated) {
+Result<Schema> restated_schema(const Schema& schema, std::span<const Restatement> restatements, uint64_t next_id,
+                               const StatedIdentities& stated) {
   Schema after = schema;
   ++after.version;
+  if (std::ranges::contains(restatements, uint64_t{0}, &Restatement::id)) after.next_id = next_id;
   std::set<uint64_t> tables;
   for (const Restatement& one : restatements)
     if (auto put = put_restatement(one, after, tables); !put) return std::unexpected(put.error());

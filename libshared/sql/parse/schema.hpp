@@ -25,6 +25,7 @@
 #include "codec/value.hpp"
 #include "sql/parse/access.hpp"
 #include "sql/parse/decoded.hpp"
+#include "sql/parse/object_record.hpp"
 #include "sql/parse/shared_map.hpp"
 #include "sql/parse/type_orders.hpp"
 
@@ -350,19 +351,23 @@ struct Table {
   }
 };
 
-/// The record of a view, a type, a routine, a schema or an extension. schema_text/object_descriptor.hpp has the fields of each kind.
+/// A view, a type, a routine, a schema, an extension or a collation. Types and routines have their fields in `record`;
+/// schema_text/object_descriptor.hpp reads those of the other kinds from `sql`.
 struct SchemaObject {
   uint64_t id = 0;
   std::string name;
-  std::string sql;
+  std::string sql;  // with a record it is only printed, so change both by schema_text/record_text.hpp
   SqliteVersion oldest_sqlite = 0;
   ObjectIdentity identity{};
+  /// Release 0.5.0 skips it, and omits it when it writes the object, so it cannot outlast the text that was printed from it.
+  std::optional<ObjectRecord> record{};
   Decoded<ObjectDescriptor> decoded{};
 
   ObjectKind kind() const { return identity.kind; }
   bool operator==(const SchemaObject&) const = default;
   static constexpr auto fields() {
-    return FieldList<&SchemaObject::id, &SchemaObject::name, &SchemaObject::sql, &SchemaObject::oldest_sqlite, &SchemaObject::identity>{};
+    return FieldList<&SchemaObject::id, &SchemaObject::name, &SchemaObject::sql, &SchemaObject::oldest_sqlite, &SchemaObject::identity,
+                     &SchemaObject::record>{};
   }
 };
 /// One of Schema::views.

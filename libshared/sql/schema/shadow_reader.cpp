@@ -473,6 +473,7 @@ Result<void> read_plain(sqlite3* db, std::string_view type, const Map& before, c
       const bool is_same_policy = policy != earlier.policies.end() && old[i] != nullptr && old[i]->sql == object.sql;
       put_trigger(after, std::move(object), is_same_policy ? &policy->second : nullptr);
     } else {
+      if (old[i] != nullptr && old[i]->sql == object.sql) object.record = old[i]->record;
       after.put(std::move(object));
     }
   }

@@ -8,6 +8,7 @@
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/old_definitions.hpp"
+#include "sql/schema_text/record_text.hpp"
 #include "sql/schema_text/sequence_text.hpp"
 #include "sql/schema_text/stored_names.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -43,6 +44,8 @@ class Identifier {
   void run(const ObjectMap& namespaces_before) {
     DDB_ASSERT(!schema_.names.known);  // a sealed schema does not change
     file_by_kind();
+    for (ObjectMap* const objects : {&schema_.types, &schema_.routines})
+      for (auto& [id, object] : *objects) read_record(object);
     for (const auto& [id, space] : namespaces_before)
       if (!schema_.namespaces.contains(id) || schema_.namespaces.at(id).name != space.name)
         changed_namespaces_.insert(to_lower(space.identity.name));

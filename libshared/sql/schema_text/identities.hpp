@@ -9,6 +9,7 @@
 namespace ddb::sql {
 
 /// Identifies each table, index and other object that has no schema yet, and files it under its kind. One that has a kind keeps it.
+/// A routine or a type that has only a text gets its record.
 /// Statements in SQLite's dialect, dumps and the records of earlier releases state nothing.
 ///
 /// A dump defines a schema after its tables, so a new schema takes the objects whose stored names imply it, and the objects of one

@@ -1,14 +1,12 @@
-// The fields of each kind of SchemaObject. In dumps, in SQLite's files and to earlier releases, each object is a view that states its kind:
-//
-//   CREATE VIEW "shop.mood" /* kind: enumeration */ (enum_label) AS VALUES ('glad'), ('sad')
-//
-// Each encode() returns that CREATE VIEW, for the object's stored name.
+// The fields of each kind of SchemaObject that has no record. They are read from its CREATE VIEW (kind_text.hpp), which each encode()
+// returns for the object's stored name.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -41,51 +39,8 @@ struct PartitionDescriptor {
   bool operator==(const PartitionDescriptor&) const = default;
 };
 
-struct EnumDescriptor {
-  std::vector<std::string> labels;  // in their order
-
-  std::string encode(std::string_view name) const;
-  bool operator==(const EnumDescriptor&) const = default;
-};
-
-struct CompositeDescriptor {
-  struct Attribute {
-    std::string name;
-    std::string type;  // as written: varchar(20), addr[]
-
-    bool operator==(const Attribute&) const = default;
-  };
-  std::vector<Attribute> attributes;
-
-  std::string encode(std::string_view name) const;
-  bool operator==(const CompositeDescriptor&) const = default;
-};
-
-struct RangeTypeDescriptor {
-  uint32_t element = 0;  // PostgreSQL's number of a built-in type
-
-  std::string encode(std::string_view name) const;
-  bool operator==(const RangeTypeDescriptor&) const = default;
-};
-
-struct DomainDescriptor {
-  std::string source;  // integer DEFAULT 1 CHECK (VALUE > 0)
-
-  /// Returns the beginning of `source`, which names the type below.
-  std::string_view base_type() const;
-  std::string encode(std::string_view name) const;
-  bool operator==(const DomainDescriptor&) const = default;
-};
-
-/// A function, procedure or aggregate. Its name ends in the types of its arguments: "trim_title(text)".
-struct RoutineDescriptor {
-  std::string source;  // the whole CREATE statement
-  /// It runs with its owner's rights. The source alone does not decide this, because earlier releases ignored SECURITY DEFINER.
-  bool definer = false;
-
-  std::string encode(std::string_view name) const;
-  bool operator==(const RoutineDescriptor&) const = default;
-};
+/// A routine or a type, whose fields are in SchemaObject::record.
+struct Recorded {};
 
 /// A schema other than public. It is stored under its name and a point, which the stored names of its objects begin with.
 struct NamespaceDescriptor {
@@ -125,11 +80,11 @@ struct CollationDescriptor {
 
 struct ObjectDescriptor {
   /// ViewText: an ordinary view.
-  std::variant<ViewText, MaterializedQuery, PartitionDescriptor, EnumDescriptor, CompositeDescriptor, RangeTypeDescriptor,
-               DomainDescriptor, RoutineDescriptor, NamespaceDescriptor, ExtensionDescriptor, CollationDescriptor, ModuleTable>
+  std::variant<ViewText, MaterializedQuery, PartitionDescriptor, Recorded, NamespaceDescriptor, ExtensionDescriptor,
+               CollationDescriptor, ModuleTable>
       object;
   ObjectKind kind = ObjectKind::view;
-  std::string comment = {};  // of COMMENT ON
+  std::string comment = {};  // of COMMENT ON; see comment_of()
   ExpressionUses uses = {};  // of the query that SQLite runs
 
   /// Of any CREATE VIEW, as `kind`, or else as the kind that it states or implies. One that does not fit is an ordinary view.
@@ -139,16 +94,20 @@ struct ObjectDescriptor {
 /// The CREATE VIEW of an ordinary view, which states its kind if it would imply another.
 std::string as_ordinary_view(std::string_view create);
 
-/// The CREATE VIEW of any object with another comment, or with none if that is empty. No encode() writes one.
+/// The CREATE VIEW of an object without a record, with another comment, or with none if that is empty. No encode() writes one.
 std::string with_object_comment(std::string_view create, std::string_view comment);
 
-/// Valid until the object changes or ends, as are the results below.
+/// Valid until the object changes or ends, as are the results below. It tells nothing about an object with a record.
 const ObjectDescriptor& descriptor_of(const SchemaObject& object);
+/// Returns the text of COMMENT ON, for an object of any kind; empty: it has none.
+const std::string& comment_of(const SchemaObject& object);
 
 /// nullptr: it is of another kind.
 template <class Descriptor>
 const Descriptor* object_as(const SchemaObject& object) {
-  return std::get_if<Descriptor>(&descriptor_of(object).object);
+  if constexpr (std::is_constructible_v<ObjectRecord::Definition, Descriptor>)
+    return object.record ? std::get_if<Descriptor>(&object.record->definition) : nullptr;
+  else return std::get_if<Descriptor>(&descriptor_of(object).object);
 }
 inline bool is_routine(const SchemaObject& object) { return object.kind() == ObjectKind::routine; }
 /// Whether it is a routine that runs with its owner's rights.

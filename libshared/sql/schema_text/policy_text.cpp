@@ -63,9 +63,11 @@ std::string free_trigger_name(const Policy& policy, const Schema& schema, std::s
   return name;
 }
 
-std::string new_policy_text(Policy policy, const Schema& schema, std::string_view table) {
+Policy new_policy(Policy policy, const Schema& schema, std::string_view table) {
+  policy.id = 0;
+  policy.table = schema.relation_id(table);
   policy.trigger = free_trigger_name(policy, schema, table);
-  return policy_trigger_text(policy, table, schema.find_view(table) != nullptr);
+  return policy;
 }
 
 Trigger as_trigger(const Policy& policy, const Schema& schema) {

@@ -17,8 +17,8 @@ namespace ddb::sql {
 
 /// Returns a value for Policy::trigger that is not in use in `schema`.
 std::string free_trigger_name(const Policy& policy, const Schema& schema, std::string_view table);
-/// Returns the statement that adds the policy to a table or a partition of `schema`.
-std::string new_policy_text(Policy policy, const Schema& schema, std::string_view table);
+/// Returns the policy as a new one of a table or a partition of `schema`, for Session::define().
+Policy new_policy(Policy policy, const Schema& schema, std::string_view table);
 
 /// Prints a policy whose table is in `schema`.
 Trigger as_trigger(const Policy& policy, const Schema& schema);

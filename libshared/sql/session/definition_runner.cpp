@@ -368,20 +368,4 @@ bool DefinitionRunner::must_wait(const ParsedStatement& s, const AlterTable& wan
   return is_waiting(wanted.table) || std::ranges::any_of(DefinitionNames::of(s).parents, is_waiting);
 }
 
-SqlResult<void> DefinitionRunner::restate(std::span<const Restatement> restatements) {
-  if (!block_.is_open()) return refuse("objects get other texts only in a transaction", Code::refused);
-  auto ready = block_.check_writable();
-  if (ready && stack_.is_running()) ready = stack_.begin_nested_definition();
-  if (ready) ready = with_sqlstate(turns_.take(WriteTurn::Need::rows));
-  if (ready) ready = block_.begin_statement();
-  if (!ready) return ready;
-  block_.log().give_up();
-  if (auto done = editor_.restate(restatements); !done) return done;
-  for (const auto& [id, text] : restatements) {
-    const ParsedStatement s = parse_statement(text);
-    access_.audit("ALTER" + s.head.tag.substr(s.head.tag.find(' ')), s, StatementResult{});
-  }
-  return {};
-}
-
 }  // namespace ddb::sql

@@ -32,8 +32,6 @@ class DefinitionRunner : private SessionContext {
   SqlResult<void> check_privileges(const ParsedStatement& s);
   /// As Session::lock_definition().
   SqlResult<void> lock_ahead(const ParsedStatement& s);
-  /// As Session::restate().
-  SqlResult<void> restate(std::span<const Restatement> restatements);
 
  private:
   SqlResult<std::unique_ptr<env::KvTxn>> lock(const ParsedStatement& s);

@@ -9,6 +9,7 @@
 #include "sql/schema_text/mark_seals.hpp"
 #include "sql/session/definition_runner.hpp"
 #include "sql/session/pragma_runner.hpp"
+#include "sql/session/record_runner.hpp"
 #include "sql/session/system_tables.hpp"
 #include "sql/session/truncate_runner.hpp"
 
@@ -45,6 +46,7 @@ class Dispatcher : private SessionContext {
   StatementRunner& runner() { return runner_; }
   AccessCommands& access() { return access_; }
   DefinitionRunner& definitions() { return definitions_; }
+  RecordRunner& records() { return records_; }
   TruncateRunner& truncations() { return truncations_; }
   PragmaRunner& pragmas() { return pragmas_; }
 
@@ -73,6 +75,7 @@ class Dispatcher : private SessionContext {
   TransactionCommands commands_{*this, time_, block_, runner_, checker_, std::bind_front(&Dispatcher::run_postponed, this)};
   AccessCommands access_{*this, block_, commands_};
   DefinitionRunner definitions_{*this, block_, turns_, runner_, checker_, access_, commands_};
+  RecordRunner records_{*this, block_, turns_};
   TruncateRunner truncations_{*this, block_, turns_, runner_, commands_};
   SystemTables system_tables_{*this, block_, runner_};
   TransactionName name_{*this, block_};

@@ -65,7 +65,8 @@ TEST_CASE("J13: whoever adds a field to a descriptor has to say whether it holds
 TEST_CASE("J13: a policy follows its table to the new id") {
   const auto shadow = sql::ShadowCatalog::unloaded({});
   REQUIRE(shadow->execute("CREATE TABLE t (a)"));
-  REQUIRE(shadow->execute(sql::new_policy_text({.name = "p", .roles = {"public"}}, shadow->schema(), "t")));
+  const sql::Policy policy = sql::new_policy({.name = "p", .roles = {"public"}}, shadow->schema(), "t");
+  REQUIRE(shadow->execute(as_trigger(policy, shadow->schema()).sql));
   backup::Renumbering ids{shadow->schema()};
   ids.begin_at(1000);
   const sql::Schema restored = ids.objects(3, Timestamp{77});

@@ -79,7 +79,8 @@ TEST_CASE_FIXTURE(TwoDatabases, "SE19: a commit does not bring back what others 
 }
 
 TEST_CASE_FIXTURE(TwoDatabases, "SE19: a policy of an earlier release is bound before its role is renamed") {
-  CHECK(run(*first, sql::new_policy_text({.name = "p", .roles = {"ada"}}, *shop->schema(), "t")) == "");
+  const sql::Policy policy = sql::new_policy({.name = "p", .roles = {"ada"}}, *shop->schema(), "t");
+  CHECK(run(*first, as_trigger(policy, *shop->schema()).sql) == "");
   const std::vector<sql::PolicyRoles> bound = shop->schema()->access->policies;
   CHECK(bound.at(0).roles == std::vector{role("ada")->id});
   REQUIRE(shop->change_access([](const sql::Schema&, sql::Access& access) { return access.policies.clear(), Result<void>{}; }));

@@ -7,6 +7,7 @@
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/policy_text.hpp"
+#include "sql/schema_text/record_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
@@ -58,12 +59,17 @@ TEST_CASE("descriptors: each kind of object keeps any names and texts") {
       const std::string comment = text(), create = with_object_comment(object.encode(name), comment);
       return decodes_to(object, name, create) && ObjectDescriptor::decode(name, create).comment == comment;
     };
+    const auto is_read_again = [&](ObjectRecord::Definition definition) {
+      const ObjectRecord record{std::move(definition), i % 4 == 0 ? "" : text()};
+      const std::string create = printed_record(name, record);
+      return record_in(name, create, ObjectDescriptor::decode(name, create).kind) == record;
+    };
     CAPTURE(i);
-    REQUIRE(survives(EnumDescriptor{std::vector(i % 3, text())}));
-    REQUIRE(survives(CompositeDescriptor{std::vector(i % 3, CompositeDescriptor::Attribute{text(), text()})}));
-    REQUIRE(survives(RangeTypeDescriptor{i}));
-    REQUIRE(survives(DomainDescriptor{text()}));
-    REQUIRE(survives(RoutineDescriptor{text(), i % 2 == 0}));
+    REQUIRE(is_read_again(EnumDescriptor{std::vector(i % 3, text())}));
+    REQUIRE(is_read_again(CompositeDescriptor{std::vector(i % 3, CompositeDescriptor::Attribute{text(), text()})}));
+    REQUIRE(is_read_again(RangeTypeDescriptor{i}));
+    REQUIRE(is_read_again(DomainDescriptor{text()}));
+    REQUIRE(is_read_again(RoutineDescriptor{text(), i % 2 == 0}));
     REQUIRE(survives(PartitionDescriptor{
         text(), text(), partition_condition("a = " + quote_text(text())), {text()}, {{text(), text()}}, i % 2 == 0}));
     const NamespaceDescriptor space{text()};
@@ -147,16 +153,16 @@ TEST_CASE("descriptors: a comment in a trigger's body is a function's source onl
 }
 
 TEST_CASE("descriptors: copies and threads share one, until the text changes") {
-  const View view{.name = "mood", .sql = EnumDescriptor{{"sad"}}.encode("mood")};
+  const View view{.name = "mood", .sql = "CREATE VIEW mood AS SELECT 'sad'"};
   const ObjectDescriptor* of_thread = nullptr;
   std::thread thread{[&] { of_thread = &descriptor_of(view); }};
   const ObjectDescriptor* const own = &descriptor_of(view);
   thread.join();
   View copy = view;
   CHECK((of_thread == own && &descriptor_of(copy) == own));
-  copy.sql = EnumDescriptor{{"mad"}}.encode("mood");
-  CHECK(object_as<EnumDescriptor>(copy)->labels.at(0) == "mad");
-  CHECK(object_as<EnumDescriptor>(view)->labels.at(0) == "sad");
+  copy.sql = "CREATE VIEW mood AS SELECT 'mad'";
+  CHECK(query_of(copy).sql == "SELECT 'mad'");
+  CHECK(query_of(view).sql == "SELECT 'sad'");
 }
 
 TEST_CASE("descriptors: a policy is read from its printed trigger as it was") {
