@@ -34,7 +34,7 @@ bool is_printed_policy(const ParsedStatement& s) {
   const auto policy = policy_in(
       {.name = "", .table = "", .sql = fmt::format("CREATE TRIGGER {}", s.cut({s.head.name.last - 1, s.tokens.size()}))});
   if (!policy || !std::ranges::contains(commands_of_policies, policy->command)) return false;
-  const std::string printed = new_policy_text(*policy, Schema{}, "t");
+  const std::string printed = policy_trigger_text(*policy, "t", false);
   return have_same_body(s, parse_statement(printed));
 }
 

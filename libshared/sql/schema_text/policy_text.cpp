@@ -21,18 +21,6 @@ constexpr std::array<std::string_view, 3> policy_kind_words{"policy", "enabled",
 /// The places of the literals in the trigger's body.
 enum PolicyLiteral : uint8_t { kind_at, policy_name_at, command_at, permissive_at, visible_at, check_at, roles_at };
 
-/// To SQLite a partition is a view.
-std::string policy_trigger_text(const Policy& policy, std::string_view table, bool on_view) {
-  std::string list = quote_text(policy_kind_words.at(std::to_underlying(policy.kind)));
-  if (!policy.is_switch()) {
-    list += fmt::format(", {}, {}, '{}', {}, {}", quote_text(policy.name), quote_text(policy.command),
-                        policy.permissive ? "permissive" : "restrictive", quote_text(policy.visible), quote_text(policy.check));
-    for (const std::string& role : policy.roles) list += ", " + quote_text(role);
-  }
-  return fmt::format("CREATE TRIGGER {} {} {} {} BEGIN SELECT {}; END", quote_name(policy.trigger),
-                     on_view ? "INSTEAD OF" : "AFTER", policy_event, quote_name(table), list);
-}
-
 /// Empty: the trigger has another form.
 std::vector<std::string> policy_literals(std::string_view create) {
   if (!create.contains(policy_event)) return {};  // spares the lexer for ordinary triggers
@@ -63,9 +51,22 @@ std::string free_trigger_name(const Policy& policy, const Schema& schema, std::s
   return name;
 }
 
-std::string new_policy_text(Policy policy, const Schema& schema, std::string_view table) {
+std::string policy_trigger_text(const Policy& policy, std::string_view table, bool on_view) {
+  std::string list = quote_text(policy_kind_words.at(std::to_underlying(policy.kind)));
+  if (!policy.is_switch()) {
+    list += fmt::format(", {}, {}, '{}', {}, {}", quote_text(policy.name), quote_text(policy.command),
+                        policy.permissive ? "permissive" : "restrictive", quote_text(policy.visible), quote_text(policy.check));
+    for (const std::string& role : policy.roles) list += ", " + quote_text(role);
+  }
+  return fmt::format("CREATE TRIGGER {} {} {} {} BEGIN SELECT {}; END", quote_name(policy.trigger),
+                     on_view ? "INSTEAD OF" : "AFTER", policy_event, quote_name(table), list);
+}
+
+Policy new_policy(Policy policy, const Schema& schema, std::string_view table) {
+  policy.id = 0;
+  policy.table = schema.relation_id(table);
   policy.trigger = free_trigger_name(policy, schema, table);
-  return policy_trigger_text(policy, table, schema.find_view(table) != nullptr);
+  return policy;
 }
 
 Trigger as_trigger(const Policy& policy, const Schema& schema) {

@@ -11,9 +11,9 @@
 #include "sql/read/virtual_table.hpp"
 #include "sql/schema/policy_meaning.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
-#include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/stored_names.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
+#include "sql/session/record_runner.hpp"
 
 namespace ddb::sql {
 
@@ -47,7 +47,7 @@ Result<std::vector<Restatement>> policy_texts_for(const ParsedStatement& s, cons
   const auto policies = policies_to_qualify(s, schema);
   if (!policies) return std::unexpected(policies.error());
   std::vector<Restatement> out;
-  for (const Policy& policy : *policies) out.push_back({policy.id, as_trigger(policy, schema).sql});
+  for (const Policy& policy : *policies) out.push_back(Restatement::of(policy));
   return out;
 }
 
@@ -169,7 +169,8 @@ Executed DefinitionRunner::define(const ParsedStatement& s, std::span<const Para
     return commands_.atomically([&] { return define(s, parameters); });
   }
   if (!policies->empty())
-    if (auto qualified = restate(*policies); !qualified) return std::unexpected(qualified.error());
+    if (auto qualified = RecordRunner{*this, block_, turns_}.restate(*policies); !qualified)
+      return std::unexpected(qualified.error());
 
   const auto schema = txn_.present_schema();
   const std::string_view ddl = s.cut({0, s.tokens.size()});
@@ -369,22 +370,6 @@ bool DefinitionRunner::must_wait(const ParsedStatement& s, const AlterTable& wan
     return postponed.redefines(wanted.table);
   const auto is_waiting = [&](const std::string& table) { return postponed.concerns(table); };
   return is_waiting(wanted.table) || std::ranges::any_of(DefinitionNames::of(s).parents, is_waiting);
-}
-
-SqlResult<void> DefinitionRunner::restate(std::span<const Restatement> restatements) {
-  if (!block_.is_open()) return refuse("objects get other texts only in a transaction", Code::refused);
-  auto ready = block_.check_writable();
-  if (ready && stack_.is_running()) ready = stack_.begin_nested_definition();
-  if (ready) ready = with_sqlstate(turns_.take(WriteTurn::Need::rows));
-  if (ready) ready = block_.begin_statement();
-  if (!ready) return ready;
-  block_.log().give_up();
-  if (auto done = editor_.restate(restatements); !done) return done;
-  for (const auto& [id, text] : restatements) {
-    const ParsedStatement s = parse_statement(text);
-    access_.audit("ALTER" + s.head.tag.substr(s.head.tag.find(' ')), s, StatementResult{});
-  }
-  return {};
 }
 
 }  // namespace ddb::sql
