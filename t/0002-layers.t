@@ -159,10 +159,10 @@ files_that_edit_text() {
 }
 
 # The ceiling should only fall.
-test_expect_success 'no more files edit SQL by offsets, and none of the optimizer, the splitter or the resolver' '
+test_expect_success 'no more files edit SQL by offsets, and no pass over a query or a change does' '
 	files_that_edit_text "$top" >found &&
-	test "$(wc -l <found)" -le 122 &&
-	! grep -E "^libshared/sql/(tree|bind|split|optimize|report)/" found
+	test "$(wc -l <found)" -le 65 &&
+	! grep -E "^libshared/sql/(tree|bind|split|rewrite|condition|access|read|optimize|report|execute)/" found
 '
 
 test_expect_success 'such a file is noticed' '
@@ -203,11 +203,11 @@ test_expect_success 'a loop over tokens is noticed' '
 # These read scripts, also in the dialects of other databases.
 readers_of_scripts='(libshared/(shell|migrate|move)|tools/ddb-(migrate|bench))/'
 
-# Facts and places come from trees, layouts and descriptors. sql/tree/subtree.cpp makes tokens in place of the lexer, and reads none.
+# Facts and places come from trees, layouts and descriptors. sql/tree/statement_writer.cpp makes tokens in place of the lexer, and reads none.
 walks_over_tokens() {
 	loop='(for|while) \(.*(tokens(\(\)|_)?\.(size|last|is|is_any)\(|(Token|auto)&? [a-z_]* : [a-z_.]*tokens(\(\)|_)?\)|< [a-z_.]*[.]last;|next_outside|\<s_?\.(is|is_any|symbol)\([^.>,]*,|\.word\()'
 	searches='ranges::(find|count|search|any_of|all_of|none_of)[a-z_]*\([a-z_.]*tokens(\(\)|_)?,|\<(find_word|SourceCursor|TokenCursor)\>|\<tokenize\(|\<s_?[.](contains|find)\([^"]*, [{"]|[.]contains\([a-z_]*[.]all\('
-	lines_outside "$1" "$loop|$searches" "$parsers|sql/tree/subtree[.]cpp" | sed -E "\\,^$readers_of_scripts,d"
+	lines_outside "$1" "$loop|$searches" "$parsers|sql/tree/statement_writer[.]cpp" | sed -E "\\,^$readers_of_scripts,d"
 }
 
 test_expect_success 'only the parsers walk over tokens' '

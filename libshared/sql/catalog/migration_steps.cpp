@@ -9,6 +9,7 @@
 #include "sql/schema/foreign_key.hpp"
 #include "sql/schema/shadow_reader.hpp"
 #include "sql/schema/sides.hpp"
+#include "sql/schema_text/record_text.hpp"
 
 namespace ddb::sql {
 
@@ -77,6 +78,7 @@ Result<OpenMigration> migration_of(const MigrationOrder& order, Schema& after) {
                      .next = difference(after, next->schema),
                      .passages = std::move(next->passages),
                      .seeds = std::move(next->seeds)};
+  omit_records_if_large(open.next.objects);
   after.next_id = std::max(after.next_id, next->schema.next_id);
   for (Table& table : open.next.tables) {
     table.version = after.version;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sql/parse/schema.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/tree/build.hpp"
 

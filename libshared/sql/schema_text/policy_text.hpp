@@ -20,8 +20,8 @@ std::string free_trigger_name(const Policy& policy, const Schema& schema, std::s
 /// Returns the policy as a new one of a table or a partition of `schema`, for Session::define().
 Policy new_policy(Policy policy, const Schema& schema, std::string_view table);
 
-/// Returns the CREATE TRIGGER of a policy on the table or partition with this stored name.
-std::string policy_trigger_text(const Policy& policy, std::string_view table, bool is_partition);
+/// Returns the CREATE TRIGGER of a policy on the relation with this stored name. To SQLite a partition is a view.
+std::string policy_trigger_text(const Policy& policy, std::string_view table, bool on_view);
 /// Prints a policy whose table is in `schema`.
 Trigger as_trigger(const Policy& policy, const Schema& schema);
 /// Returns the trigger, or the printed policy, with this id; nullopt: there is neither.

@@ -26,7 +26,7 @@ SqlResult<void> RecordRunner::define(const Policy& policy) {
 }
 
 SqlResult<void> RecordRunner::restate(std::span<const Restatement> restatements) {
-  if (auto begun = begin_change(); !begun) return begun;
+  if (auto begun = begin_change(WriteTurn::Need::rows); !begun) return begun;
   if (auto done = editor_.restate(restatements); !done) return done;
   for (const Restatement& one : restatements) {
     if (const auto* const object = std::get_if<SchemaObject>(&one.record)) {
@@ -62,11 +62,11 @@ SqlResult<void> RecordRunner::check_may_change(uint64_t id) {
   return permission_error({Code::refused, "must be owner of " + describe_object(*schema, id), {}, {}});
 }
 
-SqlResult<void> RecordRunner::begin_change() {
+SqlResult<void> RecordRunner::begin_change(WriteTurn::Need need) {
   if (!block_.is_open()) return refuse("records and restatements need a transaction", Code::refused);
   auto ready = block_.check_writable();
   if (ready && stack_.is_running()) ready = stack_.begin_nested_definition();
-  if (ready) ready = with_sqlstate(turns_.take(WriteTurn::Need::rows));
+  if (ready) ready = with_sqlstate(turns_.take(need));
   if (ready) ready = block_.begin_statement();
   if (ready) block_.log().give_up();
   return ready;
@@ -74,9 +74,12 @@ SqlResult<void> RecordRunner::begin_change() {
 
 /// A transaction may create thousands of functions, and must not keep a copy of the schema for each.
 SqlResult<void> RecordRunner::store(const Restatement& record) {
-  if (auto begun = begin_change(); !begun) return begun;
-  editor_.forget_marks();
-  return editor_.restate({&record, 1});
+  const bool had_turn = turns_.is_taken();
+  auto done = begin_change(WriteTurn::Need::statement);
+  if (done) editor_.forget_marks();
+  if (done) done = editor_.restate({&record, 1});
+  turns_.pause(had_turn || done);  // as after any statement, so that an idle client lends the turn
+  return done;
 }
 
 void RecordRunner::audit(std::string_view tag, std::string_view name, const SqlResult<void>& done) const {

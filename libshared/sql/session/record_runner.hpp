@@ -24,7 +24,7 @@ class RecordRunner : private SessionContext {
  private:
   SqlResult<void> check(const SchemaObject& object);
   SqlResult<void> check_may_change(uint64_t id);
-  SqlResult<void> begin_change();
+  SqlResult<void> begin_change(WriteTurn::Need need);
   SqlResult<void> store(const Restatement& record);
   void audit(std::string_view tag, std::string_view name, const SqlResult<void>& done) const;
 

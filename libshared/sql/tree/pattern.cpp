@@ -24,13 +24,12 @@ const ParsedStatement& parsed_example(const char* text) {
 
 Subtree filled(const ParsedStatement& example, std::span<const Filling> fillings) {
   Replacements changes{example};
-  for (size_t token = 0; token < example.tokens.size(); ++token) {
-    const std::string_view word = example.at(token);
+  for (const SyntaxNode& hole : example.tree().nodes()) {
+    const std::string_view word = example.at(hole.token);
     if (word.size() != 2 || word[0] != '_') continue;
     const auto place = static_cast<size_t>(word[1] - '1');
     DDB_ASSERT(place < fillings.size());
-    const SyntaxNode& hole = *example.tree().at(token);
-    if (const auto* const name = std::get_if<Subtree::Piece>(&fillings[place])) changes.respell(token, *name);
+    if (const auto* const name = std::get_if<Subtree::Piece>(&fillings[place])) changes.respell(hole.token, *name);
     else if (const auto* const one = std::get_if<Subtree>(&fillings[place])) changes.replace(hole, *one);
     else fill_list(hole, std::get<Subtrees>(fillings[place]), changes);
   }

@@ -71,7 +71,7 @@ TEST_CASE("a dump's dialect ends with its transaction, and a dump without marks 
   }
 }
 
-TEST_CASE("dump load: the PRAGMA lets no value of another type into a table") {
+TEST_CASE("dump load: the values of a typed table are converted, as for ddb-route") {
   Talk talk;
   REQUIRE(does(talk, "CREATE TABLE visit (at timestamp); BEGIN; PRAGMA dump_dialect=sqlite"));
   REQUIRE(does(talk, "INSERT INTO visit VALUES ('2020-1-2T03:04')"));

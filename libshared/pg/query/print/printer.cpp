@@ -132,7 +132,7 @@ class Printer {
   size_t operator_name(Operator symbol) {
     const size_t first = writer_.open().token;
     put(name_of(symbol));
-    return name_of(symbol).starts_with("NOT ") ? first + 1 : first;
+    return symbol >= Operator::in ? writer_.open().token - 1 : first;  // IS comes first in its operators, and NOT is no name
   }
 
   void close(Start start, NodeKind kind, size_t token = no_token, Precedence level = Precedence::atom) {
@@ -205,9 +205,7 @@ class Printer {
       case Op::items: return note_parameter(value), writer_.opaque(value.literal);
       case Op::column: return qualifier(value), close(start, NodeKind::column, name(value.name));
       case Op::star: return qualifier(value), put("*");
-      // The other keywords are those of RAISE(), which are no expressions.
-      case Op::keyword:
-        return value.name.starts_with("CURRENT_") ? literal(TokenKind::word, value.name) : writer_.opaque(value.name);
+      case Op::keyword: return literal(TokenKind::word, value.name);
       case Op::call: return function(value);
       case Op::prefix: return prefix(value, value.symbol == Operator::logical_not ? " " : "");
       case Op::infix: return precedence_of(value) <= Precedence::ands ? connective(value) : operation(value);
@@ -348,6 +346,7 @@ class Printer {
   void function(const Value& value) {
     const Start start = writer_.open();
     const Clauses* const clauses = value.clauses.get();
+    if (value.name == "RAISE") writer_.opaque({});  // its keyword is no expression
     routine_name(value.name), put("(");
     list(clauses != nullptr && clauses->distinct ? "DISTINCT " : "", value.operands);
     put(")");
