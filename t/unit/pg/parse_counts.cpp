@@ -37,12 +37,19 @@ Counts counts_of(Talk& talk, const std::string& statement) {
   return {grammar_runs, lexer_runs, syntax_trees, prepares, sql::parse_counts.lexer_runs};
 }
 
+TEST_CASE("parse counts: each of them counts") {
+  Talk talk;
+  sql::parse_counts = {};
+  REQUIRE(does(talk, "CREATE TABLE t (a int CHECK (a > 0)); INSERT INTO t VALUES (1)"));
+  const auto [grammar_runs, lexer_runs, syntax_trees, prepares] = sql::parse_counts;
+  for (const uint64_t count : {grammar_runs, lexer_runs, syntax_trees, prepares}) CHECK(count > 0);
+}
+
 TEST_CASE("parse counts: no statement is parsed more often than its ceiling") {
   const bool rewrites = test::setting("DDB_REWRITE", 0) != 0;
   std::ifstream file{ceilings_path};
   Talk talk;
   std::string rewritten;
-  Counts totals{};
   for (std::string line; std::getline(file, line); rewritten += line + "\n") {
     if (line.empty() || line.starts_with("--")) continue;
     std::istringstream fields{line};
@@ -54,13 +61,10 @@ TEST_CASE("parse counts: no statement is parsed more often than its ceiling") {
       continue;
     }
     const Counts counts = counts_of(talk, statement);
-    for (size_t i = 0; i < counts.size(); ++i) {
-      totals[i] += counts[i];
-      if (!rewrites) CHECK_MESSAGE(counts[i] <= ceilings[i], std::string{count_names[i]} << " of " << statement);
-    }
+    for (size_t i = 0; !rewrites && i < counts.size(); ++i)
+      CHECK_MESSAGE(counts[i] <= ceilings[i], std::string{count_names[i]} << " of " << statement);
     line = fmt::format("{:3}  {}", fmt::join(counts, " "), statement);
   }
-  for (size_t i = 0; i < totals.size(); ++i) CHECK_MESSAGE(totals[i] > 0, "nothing counts " << std::string{count_names[i]});
   if (rewrites) std::ofstream{ceilings_path} << rewritten;
 }
 

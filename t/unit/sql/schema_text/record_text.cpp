@@ -112,7 +112,7 @@ TEST_CASE("object records: a new record gives the schema that its text gives, an
 }
 
 TEST_CASE("object records: release 0.5.0 reads the text, and what it writes replaces the fields") {
-  StoredRecords stored{{record_object(0, "mood", {EnumDescriptor{{"sad"}}, "", 77})}};
+  StoredRecords stored{{record_object(0, "mood", {EnumDescriptor{{"sad"}}})}};
   ObjectOf050 old = codec::decode<ObjectOf050>(stored.value(first_object_key)).value();
   CHECK(old.sql == R"(CREATE VIEW "mood" /* kind: enumeration */ (enum_label) AS VALUES ('sad'))");
   old.sql += ", ('ok')";
@@ -135,7 +135,7 @@ TEST_CASE("object records: the fields count where there are any, and those of an
 }
 
 TEST_CASE("object records: a statement in SQLite's dialect leaves a record as it is") {
-  const Schema before = with_records({}, {record_object(0, "mood", {EnumDescriptor{{"sad"}}, "", 77})}).value();
+  const Schema before = with_records({}, {record_object(0, "mood", {EnumDescriptor{{"sad"}}})}).value();
   const Schema after = ShadowCatalog::open(before).value()->execute("CREATE VIEW v AS SELECT * FROM mood").value();
   CHECK((after.types == before.types));
 }
@@ -153,7 +153,7 @@ TEST_CASE("object records: a name that SQLite has given to anything is refused")
 
 TEST_CASE("object records: a transaction can define as many bytes of functions as in 0.5.0") {
   const std::string source(env::meta_txn_bytes_max / 4, 'x');
-  std::vector objects{record_object(0, "mood", {EnumDescriptor{}, "", 77})};
+  std::vector objects{record_object(0, "mood", {EnumDescriptor{}})};
   for (const char* const name : {"f()", "g()", "h()"}) objects.push_back(record_object(0, name, {RoutineDescriptor{source}}));
   StoredRecords stored{objects};
   size_t bytes = 0;

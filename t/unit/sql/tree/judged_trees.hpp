@@ -9,7 +9,7 @@
 #include "sql/parse/parse_counts.hpp"
 #include "sql/tree/statement_writer.hpp"
 
-namespace ddb::sql::test {
+namespace ddb::sql::judged_trees {
 
 inline bool is_as_parsed(const ParsedStatement& written) {
   const auto counts = parse_counts;
@@ -33,4 +33,4 @@ inline const auto judges_trees = written_statement_observer = [](const ParsedSta
   if (!is_as_parsed(written)) FAIL_CHECK("the parser makes another tree of: " << written.text.substr(0, 2000));
 };
 
-}  // namespace ddb::sql::test
+}  // namespace ddb::sql::judged_trees
