@@ -25,6 +25,12 @@ void append_subtree(const Subtree& subtree, const SyntaxNode& parent, Replacemen
   pieces.push_back({.child = subtree});
 }
 
+/// A pass may take the outcome of a CASE for the expression in it.
+Subtree in_place_of(const SyntaxNode& node, const Subtree& other) {
+  if (node.is(NodeKind::outcome) && !other.is(NodeKind::outcome)) return {node, {{.child = other}}};
+  return build::as_operand(other, node.parent->kind);
+}
+
 }  // namespace
 
 Replacements::Change& Replacements::change(const SyntaxNode& node) {
@@ -151,9 +157,7 @@ Replacements::Splice Replacements::splice_of(const SyntaxNode& child, const Subt
     }
     return terms;
   }
-  Splice out{
-      child.span,
-      {{.child = is_other ? build::as_operand(changed, child.parent->kind) : changed, .gap = gap_before(child.span.first)}}};
+  Splice out{child.span, {{.child = is_other ? in_place_of(child, changed) : changed, .gap = gap_before(child.span.first)}}};
   for (size_t i = 1; is_other && own->instead && i < own->instead->size(); ++i)
     append_subtree((*own->instead)[i], *child.parent, out.pieces);
   return out;

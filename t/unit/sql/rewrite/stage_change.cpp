@@ -22,13 +22,14 @@ TEST_CASE("stage: a keyword of a clause is no name, and SQLite words the error")
 }
 
 TEST_CASE("stage: a change that its triggers make too high is refused") {
-  std::string sum = "NEW.a";
-  for (int i = 0; i < 800; ++i) sum += "+1";
+  std::string sum = "NEW.a", body;
+  for (int i = 0; i < 150; ++i) sum += "+1";
+  for (int i = 0; i < 15; ++i) body += fmt::format("SELECT set_new('a', {});", sum);
   Database database;
   const auto session = database.session();
-  REQUIRE(script(*session, fmt::format("CREATE TABLE t (a); INSERT INTO t VALUES (7); CREATE TRIGGER g BEFORE UPDATE ON t BEGIN "
-                                       "SELECT set_new('a', {0}); SELECT set_new('a', {0}); SELECT set_new('a', {0}); END;",
-                                       sum)) == "");
+  REQUIRE(script(*session,
+                 fmt::format("CREATE TABLE t (a); INSERT INTO t VALUES (7); CREATE TRIGGER g BEFORE UPDATE ON t BEGIN {} END;",
+                             body)) == "");
   CHECK_FALSE(session->execute("UPDATE t SET a = 1"));
   CHECK(run(*session, "SELECT a FROM t") == run(*session, "SELECT 7"));
 }

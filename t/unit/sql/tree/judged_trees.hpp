@@ -4,6 +4,8 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <optional>
+#include <string_view>
 #include <tuple>
 
 #include "sql/parse/parse_counts.hpp"
@@ -11,7 +13,8 @@
 
 namespace ddb::sql::judged_trees {
 
-inline bool is_as_parsed(const ParsedStatement& written) {
+/// Returns the first token or node that the parser reads otherwise; nullopt: there is none.
+inline std::optional<std::string_view> first_difference(const ParsedStatement& written) {
   const auto counts = parse_counts;
   const ParsedStatement parsed = parse_statement(written.text);
   const auto of_token = [](const Token& token) { return std::tuple{token.kind, token.offset, token.size}; };
@@ -23,14 +26,19 @@ inline bool is_as_parsed(const ParsedStatement& written) {
   const auto is_same = [&](const SyntaxNode& own, const SyntaxNode& other) {
     return fields(own) == fields(other) && own.loosest <= other.loosest;
   };
-  const bool is_equal = std::ranges::equal(written.tokens, parsed.tokens, {}, of_token, of_token) &&
-                        std::ranges::equal(written.tree().nodes(), parsed.tree().nodes(), is_same);
+  const auto& nodes = written.tree().nodes();
+  const auto token = std::ranges::mismatch(written.tokens, parsed.tokens, {}, of_token, of_token).in1;
+  const auto node = std::ranges::mismatch(nodes, parsed.tree().nodes(), is_same).in1;
   parse_counts = counts;
-  return is_equal;
+  if (token != written.tokens.end()) return written.text.substr(token->offset, token->size);
+  if (node != nodes.end()) return written.cut(node->span);
+  const bool is_whole = written.tokens.size() == parsed.tokens.size() && nodes.size() == parsed.tree().nodes().size();
+  return is_whole ? std::nullopt : std::optional<std::string_view>{"its end"};
 }
 
 inline const auto judges_trees = written_statement_observer = [](const ParsedStatement& written) {
-  if (!is_as_parsed(written)) FAIL_CHECK("the parser makes another tree of: " << written.text.substr(0, 2000));
+  if (const auto difference = first_difference(written))
+    FAIL_CHECK("the parser makes another tree of " << difference->substr(0, 500) << " in: " << written.text.substr(0, 2000));
 };
 
 }  // namespace ddb::sql::judged_trees
