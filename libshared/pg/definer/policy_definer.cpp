@@ -11,6 +11,7 @@
 #include "pg/define/names.hpp"
 #include "pg/parse/folding.hpp"
 #include "pg/translate/qualified_names.hpp"
+#include "pg/translate/query_reader.hpp"
 #include "pg/translate/temporary_names.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/namespaces.hpp"
@@ -46,6 +47,15 @@ std::string with_schemas(const std::string& expression, const std::string& table
   // What is refused as it was written must not pass with other names, such as a function's namesake.
   if (auto written = bound(query); !written && bound(policy_query(schema, table, found))) must(unplaced(std::move(written)));
   return found;
+}
+
+/// Only as a part of another statement is the query bound as a policy. Its other errors are found when it is planned.
+void check_user_is_unambiguous(const std::string& query, const sql::Schema& schema) {
+  const auto tree = Tree::of(query);
+  if (!tree) return;
+  const auto bound = Reading{.text = query, .schema = schema, .alias_prefix = "policy_"}.with_context(
+      [&](const queries::Context& context) { (void)translate_query(tree->root(), query.size(), context); });
+  if (!bound && bound.error().sqlstate == "42702") stop("42702", bound.error().error.message);
 }
 
 }  // namespace
@@ -88,6 +98,7 @@ sql::Policy PolicyDefiner::checked(const std::string& table, sql::Policy policy)
     if (expression->empty()) continue;
     if (const auto path = schemas().search_path(*schema); path && DDB_KEEPS("SE13.path"))
       *expression = with_schemas(*expression, table, *schema, *path);
+    check_user_is_unambiguous(policy_query(*schema, table, *expression), *schema);
     const auto query = planner().read_own(policy_query(*schema, table, *expression));
     if (query && names_temporary((*query)->sql(), *with_temporaries()))
       stop("0A000", "a policy cannot read a temporary relation", "name the stored one with its schema");

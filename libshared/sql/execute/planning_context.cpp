@@ -9,6 +9,7 @@
 #include "sql/bind/relation_names.hpp"
 #include "sql/condition/token_conditions.hpp"
 #include "sql/condition/volatile_calls.hpp"
+#include "sql/parse/change_clauses.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/sqlite_error.hpp"
 #include "sql/parse/statement.hpp"
@@ -38,6 +39,19 @@ bool is_decimal_everywhere(const ParsedStatement& s, const Schema& schema, std::
   return found;
 }
 
+/// SQLite names a result of RETURNING by its text, in which parameters have got numbers, and the table may have its stage's name.
+void name_as_written(const ParsedStatement& s, std::vector<ColumnInfo>& columns) {
+  if (s.head.dml.returning.empty() || !ChangeClauses::fits(s, s.head.dml)) return;
+  const SyntaxNode* const results = ChangeClauses{s, s.head.dml}.returning;
+  if (results == nullptr || results->child(NodeKind::star) != nullptr || results->children.size() != columns.size()) return;
+  for (size_t i = 0; i < columns.size(); ++i) {
+    const SyntaxNode& result = (*results)[i];
+    const bool is_named_by_text = result.token == SyntaxNode::no_token && !result[0].unwrapped().is(NodeKind::column);
+    if (is_named_by_text && !columns[i].name.starts_with(s.cut(result.span)))
+      columns[i].name = s.cut(result.span);  // it may end in a comment
+  }
+}
+
 }  // namespace
 
 SqlResult<Plan> PlanningContext::plan_of(const ParsedStatement& s, SqlResult<Query> query, Plan::Body body) const {
@@ -48,6 +62,7 @@ SqlResult<Plan> PlanningContext::plan_of(const ParsedStatement& s, SqlResult<Que
     columns.push_back(
         {without_volatile_marks(strip_stage_names(sqlite3_column_name(query->get(), i))), type == nullptr ? "" : type});
   }
+  name_as_written(s, columns);
   return Plan{.kind = s.head.kind,
               .tag = s.head.tag,
               .parameters = parameter_names(s),
@@ -59,7 +74,9 @@ SqlResult<Plan> PlanningContext::plan_of(const ParsedStatement& s, SqlResult<Que
 }
 
 SqlResult<Query> PlanningContext::prepare(const ParsedStatement& s, const Replacements& changes) const {
-  auto query = Query::prepare(db_, changes.statement());
+  constexpr size_t many_rows = 1000;  // nobody will read their tree
+  auto query =
+      s.head.dml.rows.size() > many_rows ? Query::prepare(db_, changes.text(), true) : Query::prepare(db_, changes.statement());
   if (query) return *std::move(query);
   const int offset = sqlite3_error_offset(db_);
   if (offset < 0) return std::unexpected(to_sql_error(sqlite_error(db_)));

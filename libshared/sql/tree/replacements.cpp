@@ -136,12 +136,14 @@ std::vector<Subtree> Replacements::of(const std::vector<const SyntaxNode*>& node
 }
 
 /// The only function that recurses. Its frame is small, because a tree may be high.
-Subtree Replacements::first_of(const SyntaxNode& node) const {
+Subtree Replacements::first_of(const SyntaxNode& node, bool defers) const {
+  if (defers && node.parent != nullptr && node.parent->is(NodeKind::values))
+    return Subtree::deferred(node, [this, &node] { return first_of(node); });
   std::vector<ChangedChild> children;
   for (size_t i = 0; i < node.children.size() && !replaces(node); ++i) {
     const SyntaxNode& child = node[i];
     if (affected_.contains(&child) && (!replaces(child) || !find(child)->instead->empty()))
-      children.emplace_back(&child, first_of(child));
+      children.emplace_back(&child, first_of(child, defers));
   }
   return rebuilt(node, children);
 }
@@ -197,9 +199,7 @@ Replacements::Splice Replacements::splice_of(const SyntaxNode& child, const Subt
   return out;
 }
 
-size_t Replacements::written_offset(size_t offset) const {
-  return empty() ? offset : sql::written_offset(of(*s_->tree().root()), *s_, offset);
-}
+size_t Replacements::written_offset(size_t offset) const { return empty() ? offset : sql::written_offset(whole(), *s_, offset); }
 
 std::string_view Replacements::gap_before(size_t token) const {
   if (token == 0) return {};

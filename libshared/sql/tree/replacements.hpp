@@ -75,7 +75,9 @@ class Replacements {
   /// The same of each.
   std::vector<Subtree> of(const std::vector<const SyntaxNode*>& nodes) const;
   /// The statement with all changes.
-  StatementPtr statement() const { return empty() ? owned_copy(*s_) : lay_out(of(*s_->tree().root()), s_); }
+  StatementPtr statement() const { return empty() ? owned_copy(*s_) : lay_out(whole(), s_); }
+  /// Only the text of that statement, which takes far less memory.
+  std::string text() const { return empty() ? std::string{s_->text} : print(whole(), s_); }
   /// Where an offset of that statement's text is in the original.
   size_t written_offset(size_t offset) const;
 
@@ -95,7 +97,10 @@ class Replacements {
 
   Change& change(const SyntaxNode& node);
   const Change* find(const SyntaxNode& node) const;
-  Subtree first_of(const SyntaxNode& node) const;
+  /// It borrows this object, which must not change meanwhile.
+  Subtree whole() const { return first_of(*s_->tree().root(), true); }
+  /// `defers`: the rows of VALUES are made only when they are laid out.
+  Subtree first_of(const SyntaxNode& node, bool defers = false) const;
   Subtree rebuilt(const SyntaxNode& node, const std::vector<ChangedChild>& children) const;
   Splice splice_of(const SyntaxNode& child, const Subtree& changed) const;
   std::string_view gap_before(size_t token) const;

@@ -15,9 +15,12 @@ struct Subtree::Built {
       if (piece.child && node.kind >= NodeKind::unary) loosest = std::min(loosest, piece.child->loosest());
     }
   }
+  Built(const SyntaxNode& node, std::function<Subtree()> maker)
+      : shape{node.shape()}, make{std::move(maker)}, loosest{node.loosest}, size{node.span.last - node.span.first} {}
 
   SyntaxNode shape;
   std::vector<Piece> pieces;
+  std::function<Subtree()> make;  // in place of the pieces
   Precedence loosest;
   size_t size = 0;
 };
@@ -28,11 +31,18 @@ Subtree::Subtree(const SyntaxNode& shape, std::vector<Piece> pieces)
 Subtree::Subtree(const ParsedStatement& s, const SyntaxNode& node, std::vector<Piece> pieces)
     : statement_{&s}, built_{std::make_shared<const Built>(node, std::move(pieces))}, node_{&node} {}
 
+Subtree::Subtree(std::shared_ptr<const Built> built) : built_{std::move(built)}, node_{&built_->shape} {}
+
+Subtree Subtree::deferred(const SyntaxNode& node, std::function<Subtree()> make) {
+  return Subtree{std::make_shared<const Built>(node, std::move(make))};
+}
+
 Precedence Subtree::loosest() const { return built_ ? built_->loosest : node_->loosest; }
 
 size_t Subtree::size() const { return built_ ? built_->size : node_->span.last - node_->span.first; }
 
 std::vector<Subtree> Subtree::children() const {
+  if (built_ && built_->make) return built_->make().children();
   std::vector<Subtree> all;
   auto old = node_->children.begin();
   const auto add_within = [&](TokenSpan span) {
@@ -48,6 +58,7 @@ std::vector<Subtree> Subtree::children() const {
 }
 
 Subtree Subtree::with_first(Piece piece) const {
+  if (built_ && built_->make) return built_->make().with_first(std::move(piece));
   std::vector<Piece> pieces = built_ ? built_->pieces : std::vector<Piece>{{.written = node_->span}};
   pieces.front().gap = " ";
   pieces.insert(pieces.begin(), std::move(piece));
@@ -77,6 +88,7 @@ class SubtreeLayout {
 
   void add(const Subtree& subtree) {
     if (!subtree.built_) return add_unchanged(subtree);
+    if (subtree.built_->make) return add(subtree.built_->make());
     if (hole != nullptr && subtree.built_ == hole->built_) return holes.push_back(out.bytes());
     const StatementWriter::Start start = out.open();
     size_t named = SyntaxNode::no_token;
@@ -146,9 +158,9 @@ size_t written_offset(const Subtree& root, const ParsedStatement& around, size_t
   return run->is_respelled || offset < begin ? run->written : run->written + offset - begin;
 }
 
-std::string print(const Subtree& subtree) {
+std::string print(const Subtree& subtree, const ParsedStatement* around) {
   SubtreeLayout layout{false};
-  layout.add(subtree);
+  layout.add_statement(subtree, around);
   return std::move(layout.out).text();
 }
 

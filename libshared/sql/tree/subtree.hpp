@@ -4,6 +4,7 @@
 // next statement from lay_out(), which runs neither the lexer nor the parser. Only what goes to SQLite or to another gateway is printed.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -26,6 +27,8 @@ class Subtree {
   Subtree(const SyntaxNode& shape, std::vector<Piece> pieces);
   /// The node with other pieces, which may keep some of its tokens.
   Subtree(const ParsedStatement& s, const SyntaxNode& node, std::vector<Piece> pieces);
+  /// The node as `make` returns it, of the same kind. That is called whenever it is needed, so a long list of such nodes takes little memory.
+  static Subtree deferred(const SyntaxNode& node, std::function<Subtree()> make);
 
   NodeKind kind() const { return node_->kind; }
   bool is(NodeKind wanted) const { return node_->is(wanted); }
@@ -40,6 +43,8 @@ class Subtree {
  private:
   friend class SubtreeLayout;
   struct Built;
+
+  explicit Subtree(std::shared_ptr<const Built> built);
 
   const ParsedStatement* statement_ = nullptr;  // nullptr: the node is new
   std::shared_ptr<const Built> built_;          // nullptr: it is unchanged
@@ -61,7 +66,7 @@ StatementPtr lay_out(const Subtree& root, const ParsedStatement* around = nullpt
 /// The offset in `around` of what stands at an offset of lay_out(root, &around). A new token has that of the next old one.
 size_t written_offset(const Subtree& root, const ParsedStatement& around, size_t offset);
 
-std::string print(const Subtree& subtree);
+std::string print(const Subtree& subtree, const ParsedStatement* around = nullptr);
 /// The texts before and behind a new node within the subtree. nullopt: the subtree does not have that node exactly once.
 std::optional<std::pair<std::string, std::string>> print_around(const Subtree& subtree, const Subtree& hole);
 

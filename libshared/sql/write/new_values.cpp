@@ -6,6 +6,7 @@
 #include <ranges>
 #include <vector>
 
+#include "sql/bind/query_blocks.hpp"
 #include "sql/bind/sources.hpp"
 #include "sql/condition/volatile_calls.hpp"
 #include "sql/parse/change_clauses.hpp"
@@ -107,6 +108,19 @@ class ValueSetter {
     if (clauses_.values() != nullptr && !std::ranges::all_of(clauses_.values()->children, fits)) return;  // SQLite says so
     const std::vector<std::string> names = build::numbered_names(given.size());
     build::Select rows;
+    build::Subtrees rowids;  // if the statement gives one that no column stands for
+    for (size_t i = 0; i < given.size(); ++i) {
+      const Column* const column = table_.find_column(given[i]);
+      if (column != nullptr && column->generated == Generated::no) continue;
+      if (column != nullptr || !table_.has_rowid() || !is_rowid_name(given[i])) return;  // SQLite says what is wrong
+      if (table_.rowid_alias != 0) {
+        given[i] = table_.column(table_.rowid_alias)->name;
+        continue;
+      }
+      rows.results.push_back(build::result(build::column({}, names[i]), given[i]));
+      rowids.push_back(build::result(build::column("NEW", given[i]), given[i]));
+      columns.push_back(given[i]);
+    }
     for (const Column& column : stored_columns(table_)) {
       const auto at = static_cast<size_t>(
           std::ranges::find_if(given, [&](const std::string& one) { return same_name(one, column.name); }) - given.begin());
@@ -120,7 +134,10 @@ class ValueSetter {
       rows.with = build::with({build::common_table("$given", names, changes_.of(*clauses_.source))});
       rows.from = build::from(build::table("$given"));
     }
-    for (const NewValues& one : news) rows = {.results = new_row(one), .from = unmerged(std::move(rows), "NEW")};
+    for (const NewValues& one : news) {
+      rows = {.results = new_row(one), .from = unmerged(std::move(rows), "NEW")};
+      rows.results.append_range(rowids);
+    }
     const Subtree source = build::query({.results = build::columns(columns),
                                          .from = build::from(build::subquery(build::query(std::move(rows))), "NEW"),
                                          .where = build::integer(1)});

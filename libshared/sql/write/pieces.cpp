@@ -125,10 +125,11 @@ std::optional<Subtree> separate_source(const ParsedStatement& s, const Table& ta
   const bool from_query = s.head.kind == StatementKind::insert && !d.source.empty() && d.rows.empty() && !d.default_values;
   if (!from_query || !d.upsert.empty() || needs_claims(d, table)) return std::nullopt;
   if (!d.with.empty() && !s.is_any(d.source.first, {"SELECT", "VALUES"})) return std::nullopt;
-  const auto is_parameter = [&](const SyntaxNode& node) {
-    return node.is(NodeKind::literal) && s.tokens[node.token].kind == TokenKind::parameter;
+  // The INSERT of one row has parameters of its own, and no WITH.
+  const auto needs_whole = [&](const SyntaxNode& node) {
+    return node.common_table != nullptr || (node.is(NodeKind::literal) && s.tokens[node.token].kind == TokenKind::parameter);
   };
-  if (s.tree().may_have(d.returning, is_parameter)) return std::nullopt;  // beside those of a row
+  if (s.tree().may_have(d.returning, needs_whole)) return std::nullopt;
   const ChangeClauses clauses{s, d};
   const Subtree own = changes.of(*clauses.source);
   const Subtree source = clauses.with != nullptr ? build::behind(changes.of(*clauses.with), own) : own;

@@ -4,6 +4,7 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <deque>
 #include <set>
 
 #include "base/assert.hpp"
@@ -35,7 +36,7 @@ Subtree converted(const Subtree& value, const TypedCall& call) {
   return call.empty() ? value : build::call(typed_function, {value, call[0], call[1]});
 }
 
-/// Adds the conversions of one change. It leaves malformed parts for SQLite to refuse.
+/// Adds the conversions of one change, which borrow it. It leaves malformed parts for SQLite to refuse.
 class ValueWrapper {
  public:
   ValueWrapper(const ParsedStatement& s, const Table& table, Replacements& changes) : s_{s}, table_{table}, changes_{changes} {}
@@ -48,7 +49,8 @@ class ValueWrapper {
       for (const SyntaxNode* const assignment : list) {
         const AssignmentParts term{s_, *assignment};
         if (term.query != nullptr) wrap_query((*term.query)[0], calls_for(term.columns));
-        else if (clauses.upserts.empty() || !takes_proposed(term)) wrap_row(term.parts, calls_for(term.columns));
+        else if (clauses.upserts.empty() || !takes_proposed(term))
+          wrap_row(term.parts, kept_.emplace_back(calls_for(term.columns)));
       }
     }
   }
@@ -70,7 +72,7 @@ class ValueWrapper {
   }
 
   void wrap_source(const DmlHead& head, const ChangeClauses& clauses) {
-    Calls calls = calls_for(head.column_names);
+    Calls& calls = kept_.emplace_back(calls_for(head.column_names));
     for (const Column& column : table_.columns)
       if (!head.has_columns && column.generated == Generated::no) calls.push_back(typed_call(table_, &column));
     if (clauses.values() == nullptr) return wrap_query(*clauses.source, calls);
@@ -80,7 +82,7 @@ class ValueWrapper {
   void wrap_row(const SyntaxNodes& values, const Calls& calls) {
     for (size_t i = 0; i < std::min(values.size(), calls.size()); ++i)
       if (!calls[i].empty() && !equal_nocase(s_.cut(values[i]->span), "NULL"))
-        changes_.replace(*values[i], converted({s_, *values[i]}, calls[i]));
+        changes_.wrap(*values[i], [&call = calls[i]](const Subtree& value) { return converted(value, call); });
   }
 
   void wrap_query(const SyntaxNode& query, const Calls& calls) {
@@ -96,6 +98,7 @@ class ValueWrapper {
   const ParsedStatement& s_;
   const Table& table_;
   Replacements& changes_;
+  std::deque<Calls> kept_;  // for the wrappers
 };
 
 }  // namespace
@@ -107,16 +110,18 @@ std::string typed_value(const Table& table, const Column& column, const std::str
 
 StatementPtr with_typed_values(const ParsedStatement& s, const DmlHead& change, const Table& table) {
   Replacements changes{s};
-  ValueWrapper{s, table, changes}.wrap(change);
+  ValueWrapper wrapper{s, table, changes};
+  wrapper.wrap(change);
   return changes.empty() ? nullptr : changes.statement();
 }
 
 StatementPtr with_typed_body(const ParsedStatement& trigger, const Schema& schema) {
   Replacements changes{trigger};
+  std::deque<ValueWrapper> wrappers;
   for (const TokenSpan statement : parse_trigger(trigger).body) {
     const DmlHead change = parse_head(trigger, statement).dml;
     if (const Table* const table = change.target.empty() ? nullptr : schema.find_table(change.table))
-      ValueWrapper{trigger, *table, changes}.wrap(change);
+      wrappers.emplace_back(trigger, *table, changes).wrap(change);
   }
   return changes.statement();
 }

@@ -251,6 +251,21 @@ TEST_CASE("policies: a hint for indexes changes no answer") {
     CHECK_MESSAGE(rows(talk, fmt::format("SELECT id FROM {} WHERE id > 0", source)) == "1", source);
 }
 
+TEST_CASE("policies: no column takes the place of the user") {
+  Talk talk;
+  REQUIRE(does(talk,
+               "CREATE ROLE ada; CREATE TABLE doc (id int, owner text); GRANT ALL ON doc TO ada;"
+               "INSERT INTO doc VALUES (1, 'ada'), (2, 'bob'); ALTER TABLE doc ENABLE ROW LEVEL SECURITY;"
+               "CREATE POLICY p ON doc USING (owner = current_user AND owner = current_role);"
+               "ALTER TABLE doc ADD \"current_user\" text DEFAULT 'bob', ADD \"current_role\" text DEFAULT 'bob'"));
+  CHECK(rows(talk, "SET ROLE ada; SELECT id FROM doc") == "1");
+  REQUIRE(does(talk, "RESET ROLE; ALTER POLICY p ON doc USING (owner = user); ALTER TABLE doc ADD \"user\" text DEFAULT 'bob'"));
+  CHECK(rows(talk, "SET ROLE ada; SELECT id FROM doc").contains("user is ambiguous"));
+  CHECK(rows(talk, "RESET ROLE; CREATE POLICY q ON doc USING (\"user\" = user)").starts_with("E 42702"));
+  REQUIRE(does(talk, "RESET ROLE; ALTER POLICY p ON doc USING (\"user\" <> current_user AND owner = current_user)"));
+  CHECK(rows(talk, "SET ROLE ada; SELECT id FROM doc") == "1");
+}
+
 }  // namespace
 
 }  // namespace ddb::pg::policy_meanings

@@ -99,8 +99,14 @@ Value bind_pick(Binder& binder, const Node& node, Scope& scope) {
 
 Value bind_session_value(Binder& binder, const Node& node, Scope& scope) {
   const std::string word = result_name(node);
-  // SQLite lets a column have such a name without quotes.
-  if (auto column = scope.column("", word, node.offset())) return *std::move(column);
+  // SQLite lets a column have such a name without quotes. In a policy the column would then decide who the user is.
+  const bool is_policy = !binder.context.alias_prefix.empty();
+  if (auto column = is_policy && word != "user" ? std::nullopt : scope.column("", word, node.offset())) {
+    if (is_policy)
+      stop(SqlState::ambiguous_column, "user is ambiguous in a policy: write \"user\" for the column, or current_user",
+           node.offset());
+    return *std::move(column);
+  }
   Value out = resolve_implied(binder, word, {});
   out.kind.nullable = out.type() == oid::name;
   return cast(binder, out, {.type = out.type(), .modifier = static_cast<int32_t>(node["typmod"].number())});

@@ -44,4 +44,28 @@ TEST_CASE("stage: a change by key keeps the remedies around its columns") {
   CHECK(run(*session, "SELECT count(*) FROM t WHERE s = ''") == run(*session, "SELECT 2"));
 }
 
+TEST_CASE("stage: an INSERT keeps its WITH and its rowids, and its errors, also beside set_new()") {
+  Database database;
+  const auto session = database.session();
+  REQUIRE(script(*session, "CREATE TABLE t (a); CREATE TABLE c (x); INSERT INTO c VALUES (1);") == "");
+  CHECK(run(*session, "WITH c(x) AS (VALUES (7)) INSERT INTO t SELECT x FROM c RETURNING (SELECT sum(x) FROM c)") ==
+        run(*session, "SELECT 7"));
+  for (const char* const key : {"id INTEGER PRIMARY KEY", "id"}) {
+    REQUIRE(script(*session, fmt::format("DROP TABLE IF EXISTS s; CREATE TABLE s ({}, a, g AS (a + 1));"
+                                         "CREATE TRIGGER five BEFORE INSERT ON s BEGIN SELECT set_new('a', 5); END;",
+                                         key)) == "");
+    CHECK(run(*session, "INSERT INTO s (rowid, a) VALUES (40, 1) RETURNING rowid, a") == run(*session, "SELECT 40, 5"));
+    CHECK(run(*session, "INSERT INTO s (nope) VALUES (1)").contains("no column named nope"));
+    CHECK(run(*session, "INSERT INTO s (g) VALUES (1)").contains("generated column"));
+  }
+}
+
+TEST_CASE("stage: the results of RETURNING are named as they are written") {
+  Database database;
+  const auto session = database.session();
+  REQUIRE(script(*session, "CREATE TABLE t (a);") == "");
+  const auto columns = session->describe("UPDATE t SET a = ? RETURNING @b, t.a+1, t.a, 1 AS one").value().columns;
+  for (size_t i = 0; const char* const name : {"@b", "t.a+1", "a", "one"}) CHECK(columns.at(i++).name == name);
+}
+
 }  // namespace ddb::test::stage_change_tests
