@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <utility>
 
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema_text/alter_statement.hpp"
@@ -29,6 +30,18 @@ std::string change_of_names(const ParsedStatement& s) {
   if (s.is_any(s.head.name.last, {"RENAME", "DROP"})) return std::string{s.cut(s.all())};
   if (TableDescriptor::decode(s, s.head.added).columns.empty()) return {};
   return fmt::format("ALTER TABLE {} ADD COLUMN {}", s.cut(s.head.name), quote_name(s.name(s.head.added.first)));
+}
+
+/// PostgreSQL's keyword, which a column of that name makes ambiguous. Binding does not tell which of them a condition has meant.
+constexpr std::string_view user_keyword = "user";
+
+bool says_user(const std::string& condition) {
+  std::string_view before;
+  for (const Token& token : tokenize(condition)) {
+    const std::string_view word = std::string_view{condition}.substr(token.offset, token.size);
+    if (std::exchange(before, word) != "." && equal_nocase(word, user_keyword)) return true;
+  }
+  return false;
 }
 
 }  // namespace
@@ -65,6 +78,8 @@ bool PolicyChange::keeps_meaning(const Policy& policy, const std::string& condit
   const auto is_mentioned = [&](const ChangedName& one) {
     return one.column.empty() ? words.has_table(*one.table) : words.has_column(*one.table, one.column);
   };
+  const auto is_user = [&](const ChangedName& one) { return same_name(one.column, user_keyword) && is_mentioned(one); };
+  if (std::ranges::any_of(changed_, is_user) && says_user(condition)) return false;
   const auto may_concern = [&](const ChangedName& one) { return one.table->id == policy.table || words.has_table(*one.table); };
   // Most policies read only their own row, and need not be bound for a change of another table.
   if (!words.has_subquery() && before_.tables.contains(policy.table) && std::ranges::none_of(changed_, may_concern)) return true;
@@ -88,6 +103,21 @@ std::optional<Policy> PolicyChange::surviving(Policy policy, bool may_fail) cons
 
 std::string lost_meaning(const Policy& policy, const Schema& schema) {
   return fmt::format("policy {} on table {} would not keep its meaning", policy.name, schema.relation_name(policy.table));
+}
+
+Result<void> check_column_named_user(const ParsedStatement& s, const Schema& schema) {
+  const Table* const table =
+      s.head.tag == "ALTER TABLE" && !schema.policies.empty() ? schema.find_table(s.own_name(s.head.name)) : nullptr;
+  if (table == nullptr) return {};
+  const auto loss = ColumnLoss::of(s);
+  const std::string gained = loss ? loss->renamed_to.value_or("") : s.head.added.empty() ? "" : s.name(s.head.added.first);
+  if (!same_name(gained, user_keyword) && !(loss && same_name(loss->column, user_keyword))) return {};
+  for (const auto& [id, policy] : schema.policies)
+    for (const std::string& condition : {policy.visible, policy.check})
+      if (says_user(condition) && PolicyNames{schema, policy, condition}.has_column(*table, user_keyword))
+        return fail(SqlState::feature_not_supported, lost_meaning(policy, schema),
+                    "first write \"user\" or current_user in it, in place of user");
+  return {};
 }
 
 Result<std::vector<Policy>> policies_to_qualify(const ParsedStatement& s, const Schema& schema) {

@@ -73,6 +73,9 @@ class PolicyChange {
 /// The message of a refusal.
 std::string lost_meaning(const Policy& policy, const Schema& schema);
 
+/// Errors: 0A000 if this ALTER gives or takes a column named user where a policy has that word without quotes. It holds for all clients.
+Result<void> check_column_named_user(const ParsedStatement& s, const Schema& schema);
+
 /// Returns the policies that need qualified names before this ALTER or DROP runs, with those. `schema` has the statement's object.
 /// Errors: 0A000 if a policy cannot survive it; those of the statement itself.
 Result<std::vector<Policy>> policies_to_qualify(const ParsedStatement& s, const Schema& schema);

@@ -43,6 +43,7 @@ const Table* table_extended_by(const ParsedStatement& s, const Schema& schema) {
 
 /// PostgreSQL's clients have made their policies follow a change before it comes here.
 Result<std::vector<Restatement>> policy_texts_for(const ParsedStatement& s, const Schema& schema, const SessionOptions& options) {
+  if (const auto checked = check_column_named_user(s, schema); !checked) return std::unexpected(checked.error());
   if (options.policies != nullptr) return {};
   const auto policies = policies_to_qualify(s, schema);
   if (!policies) return std::unexpected(policies.error());

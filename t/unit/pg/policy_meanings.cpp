@@ -8,6 +8,7 @@
 #include "sql/schema/policy_meaning.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema_text/mark_seals.hpp"
+#include "sql/schema_text/policy_text.hpp"
 #include "unit/pg/talk.hpp"
 
 namespace ddb::pg::policy_meanings {
@@ -259,11 +260,28 @@ TEST_CASE("policies: no column takes the place of the user") {
                "CREATE POLICY p ON doc USING (owner = current_user AND owner = current_role);"
                "ALTER TABLE doc ADD \"current_user\" text DEFAULT 'bob', ADD \"current_role\" text DEFAULT 'bob'"));
   CHECK(rows(talk, "SET ROLE ada; SELECT id FROM doc") == "1");
-  REQUIRE(does(talk, "RESET ROLE; ALTER POLICY p ON doc USING (owner = user); ALTER TABLE doc ADD \"user\" text DEFAULT 'bob'"));
-  CHECK(rows(talk, "SET ROLE ada; SELECT id FROM doc").contains("user is ambiguous"));
+  REQUIRE(does(talk, "RESET ROLE; ALTER POLICY p ON doc USING (owner = user)"));
+  for (const char* const change : {"ALTER TABLE doc ADD \"user\" text", "ALTER TABLE doc RENAME id TO \"user\""}) {
+    CHECK(rows(talk, change).starts_with("E " + std::string{refusal}));
+    CHECK_FALSE(talk.memory.session()->execute(change));
+  }
+  REQUIRE(does(talk, "ALTER POLICY p ON doc USING (owner = current_user); ALTER TABLE doc ADD \"user\" text DEFAULT 'bob'"));
   CHECK(rows(talk, "RESET ROLE; CREATE POLICY q ON doc USING (\"user\" = user)").starts_with("E 42702"));
   REQUIRE(does(talk, "RESET ROLE; ALTER POLICY p ON doc USING (\"user\" <> current_user AND owner = current_user)"));
   CHECK(rows(talk, "SET ROLE ada; SELECT id FROM doc") == "1");
+}
+
+TEST_CASE("policies: an older one with an ambiguous user shows no row, and no change of the column opens it") {
+  Talk talk;
+  REQUIRE(does(talk,
+               "CREATE ROLE ada; CREATE TABLE doc (id int, \"user\" text); GRANT ALL ON doc TO ada;"
+               "INSERT INTO doc VALUES (1, 'ada'), (2, 'bob'); ALTER TABLE doc ENABLE ROW LEVEL SECURITY"));
+  REQUIRE(talk.memory.session()->execute(sql::policy_trigger_text(
+      {.trigger = "old", .name = "p", .visible = "user = current_user", .roles = {"public"}}, "doc", false)));
+  CHECK(rows(talk, "SET ROLE ada; SELECT id FROM doc").contains("user is ambiguous"));
+  REQUIRE(does(talk, "RESET ROLE"));
+  for (const char* const change : {"ALTER TABLE doc RENAME \"user\" TO owner", "ALTER TABLE doc DROP \"user\""})
+    CHECK(rows(talk, change).starts_with("E " + std::string{refusal}));
 }
 
 }  // namespace
