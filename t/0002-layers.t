@@ -148,7 +148,7 @@ test_expect_success 'a search for a word is noticed' '
 if [ -x "$test_build/unit-pg" ]; then
 	test_expect_success 'no statement is parsed more often than its ceiling' '
 		{ (cd "$top" && "$test_build/unit-pg" --test-case="parse counts*") >out || ! cat out; } &&
-		grep "test cases: *1 |" out
+		grep "test cases: *2 |" out
 	'
 else
 	test_skip 'no statement is parsed more often than its ceiling' 'make build/unit-pg'

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <utility>
 
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema_text/alter_statement.hpp"
@@ -30,18 +29,6 @@ std::string change_of_names(const ParsedStatement& s) {
   if (s.is_any(s.head.name.last, {"RENAME", "DROP"})) return std::string{s.cut(s.all())};
   if (TableDescriptor::decode(s, s.head.added).columns.empty()) return {};
   return fmt::format("ALTER TABLE {} ADD COLUMN {}", s.cut(s.head.name), quote_name(s.name(s.head.added.first)));
-}
-
-/// PostgreSQL's keyword, which a column of that name makes ambiguous. Binding does not tell which of them a condition has meant.
-constexpr std::string_view user_keyword = "user";
-
-bool says_user(const std::string& condition) {
-  std::string_view before;
-  for (const Token& token : tokenize(condition)) {
-    const std::string_view word = std::string_view{condition}.substr(token.offset, token.size);
-    if (std::exchange(before, word) != "." && equal_nocase(word, user_keyword)) return true;
-  }
-  return false;
 }
 
 }  // namespace

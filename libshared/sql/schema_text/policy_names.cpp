@@ -1,6 +1,7 @@
 #include "sql/schema_text/policy_names.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "sql/parse/lexer.hpp"
 
@@ -12,6 +13,15 @@ std::optional<ColumnLoss> ColumnLoss::of(const ParsedStatement& s) {
   if (s.is(verb, "DROP") && name + 1 == end) return ColumnLoss{s.name(name), std::nullopt};
   if (s.is(verb, "RENAME") && s.is(name + 1, "TO") && name + 3 == end) return ColumnLoss{s.name(name), s.name(name + 2)};
   return std::nullopt;
+}
+
+bool says_user(const std::string& condition) {
+  std::string_view before;
+  for (const Token& token : tokenize(condition)) {
+    const std::string_view word = std::string_view{condition}.substr(token.offset, token.size);
+    if (std::exchange(before, word) != "." && equal_nocase(word, user_keyword)) return true;
+  }
+  return false;
 }
 
 PolicyNames::PolicyNames(const Schema& schema, const Policy& policy, std::string_view conditions)

@@ -20,6 +20,11 @@ struct ColumnLoss {
   static std::optional<ColumnLoss> of(const ParsedStatement& s);
 };
 
+/// PostgreSQL's keyword, which a column of that name makes ambiguous. Binding does not tell which of them a condition has meant.
+constexpr std::string_view user_keyword = "user";
+/// True if the condition has that word without quotes and without a qualifier.
+bool says_user(const std::string& condition);
+
 /// Searches the text for whole words, also within literals, so it errs towards yes.
 class PolicyNames {
  public:
