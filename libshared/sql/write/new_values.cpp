@@ -23,7 +23,7 @@ namespace {
 
 constexpr size_t value_tokens_max = size_t{1} << 18;  // each value may say others several times
 
-using Values = std::map<std::string, Subtree>;  // by the column's name in lower case
+using ColumnValues = std::map<std::string, Subtree>;  // by the column's name in lower case
 
 /// What one statement of a trigger sets, all at the same time.
 struct NewValues {
@@ -151,7 +151,7 @@ class ValueSetter {
   /// Replaces the assignments of one SET.
   SqlResult<void> set_updated(const SyntaxNodes& assignments, const std::function<bool(const Subtree&)>& is_volatile) {
     std::vector<std::string> columns;
-    Values values;
+    ColumnValues values;
     for (const SyntaxNode* const assignment : assignments) {
       const AssignmentParts term{s_, *assignment};
       if (term.parts.empty() && term.query == nullptr) return {};  // SQLite says what is wrong
@@ -169,7 +169,7 @@ class ValueSetter {
     for (const NewValues& one : news) {
       if (std::ranges::any_of(values, [&](const auto& value) { return one.mentions(value.first) && is_volatile(value.second); }))
         source = computed_once(values, stored(columns.front()), source);
-      const Values before = values;
+      const ColumnValues before = values;
       const Replacements fields = with_fields(one, before);
       for (const auto& [name, value] : one.values) {
         const auto known = before.find(to_lower(name));
@@ -215,7 +215,7 @@ class ValueSetter {
   }
 
   /// The trigger with what NEW.x and OLD.x stand for in an UPDATE that sets these values.
-  Replacements with_fields(const NewValues& one, const Values& set) const {
+  Replacements with_fields(const NewValues& one, const ColumnValues& set) const {
     const ParsedStatement& s = *one.trigger;
     Replacements changes{s};
     for (const RowReference& field : row_references(s, s.all())) {
@@ -227,14 +227,14 @@ class ValueSetter {
   }
 
   /// Moves the values into a subquery over `source`, returns that as a FROM, and leaves their names. `row`: a column, so that it runs for each row.
-  static Subtree computed_once(Values& values, const Subtree& row, const std::optional<Subtree>& source) {
+  static Subtree computed_once(ColumnValues& values, const Subtree& row, const std::optional<Subtree>& source) {
     build::Select all{.results = {build::result(row, "$row")}, .from = source};
     for (auto& [column, value] : values)
       all.results.push_back(build::result(std::exchange(value, build::column("$new", column)), column));
     return unmerged(std::move(all), "$new");
   }
 
-  void replace_assignments(const SyntaxNodes& assignments, const std::vector<std::string>& columns, const Values& values,
+  void replace_assignments(const SyntaxNodes& assignments, const std::vector<std::string>& columns, const ColumnValues& values,
                            const std::optional<Subtree>& source) {
     build::Subtrees items;
     for (const std::string& column : columns)

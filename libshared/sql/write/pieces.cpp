@@ -132,7 +132,7 @@ std::optional<Subtree> separate_source(const ParsedStatement& s, const Table& ta
   if (s.tree().may_have(d.returning, needs_whole)) return std::nullopt;
   const ChangeClauses clauses{s, d};
   const Subtree own = changes.of(*clauses.source);
-  const Subtree source = clauses.with != nullptr ? build::behind(changes.of(*clauses.with), own) : own;
+  Subtree source = clauses.with != nullptr ? build::behind(changes.of(*clauses.with), own) : own;
   if (scans_one_table(s, d, table, schema) && has_plain_stage(table, schema)) return source;
   return build::renamed_columns(unquote(internal::source_table), {}, source, build::Storage::materialized);
 }

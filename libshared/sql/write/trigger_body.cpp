@@ -99,7 +99,7 @@ TriggerBody::TriggerBody(const Trigger& trigger, const Schema& schema, const std
   for (size_t i = 0; i < parts.size(); ++i) {
     const SyntaxNode& part = *parts[i];
     if (sets_new_values(s, part.span)) continue;
-    Step& step = part.is_expression() ? condition.emplace() : steps.emplace_back();
+    Step& step = part.is_expression() ? condition.emplace(Step{}) : steps.emplace_back(Step{});
     take_fields(part.span, step);
     if (part.is_expression()) {
       step.rest = print(build::fill<"SELECT 1 WHERE _1">(changes.of(part)));
