@@ -36,9 +36,27 @@ void drop_vertical_tabs(std::string& statement, const Token& token) {
   statement.replace(end, token.end() - end, token.end() - end, ' ');
 }
 
+/// False if no token needs a mask or another spelling. It looks only at bytes, which spares most statements a run of the lexer.
+bool may_have_newer_tokens(std::string_view statement) {
+  bool in_word = false, in_number = false;
+  for (size_t i = 0; i < statement.size(); ++i) {
+    const char c = sql::lower(statement[i]);
+    const auto begins = [&](std::string_view word) {
+      return word[0] == c && sql::equal_nocase(statement.substr(i, word.size()), word);
+    };
+    if (in_number && std::string_view{"xob_"}.contains(c)) return true;
+    if (std::ranges::any_of(std::array{"json", "merge_action", "system_user", "without", "\\v"}, begins)) return true;
+    const bool is_letter = (c >= 'a' && c <= 'z') || c == '_';
+    in_number = sql::is_digit(c) ? !in_word : in_number && (is_letter || c == '.');
+    in_word = !in_number && (is_letter || sql::is_digit(c));
+  }
+  return false;
+}
+
 }  // namespace
 
 bool mask_newer_tokens(std::string& statement) {
+  if (!may_have_newer_tokens(statement)) return false;
   bool masked = false, escapes = false;
   const Tokens tokens = scan(statement);
   for (size_t i = 0; i + 1 < tokens.size(); ++i) {

@@ -121,7 +121,7 @@ SqlResult<Range> Range::of(uint32_t type, End lower, End upper, const Zone& zone
     if (!value) return std::unexpected(value.error());
     end->value = text_of_value(element, codec::to_view(*value));
   }
-  if (lower.value && upper.value && compare_elements(element, *lower.value, *upper.value) > 0)
+  if (lower.value && upper.value && std::is_gt(compare_elements(element, *lower.value, *upper.value)))
     return refuse("22000", "range lower bound must be less than or equal to range upper bound");
   for (End* const end : {&lower, &upper}) {
     const bool moves = end->value && is_discrete(type) && (end == &lower) != end->inside;
@@ -131,7 +131,7 @@ SqlResult<Range> Range::of(uint32_t type, End lower, End upper, const Zone& zone
     end->value = *std::move(moved);
     end->inside = end == &lower;
   }
-  const bool same = lower.value && upper.value && compare_elements(element, *lower.value, *upper.value) >= 0;
+  const bool same = lower.value && upper.value && std::is_gteq(compare_elements(element, *lower.value, *upper.value));
   if (same && !(lower.inside && upper.inside)) return Range{.type = type, .empty = true, .lower = {}, .upper = {}};
   return Range{.type = type, .lower = std::move(lower), .upper = std::move(upper)};
 }
@@ -175,7 +175,7 @@ std::string Range::text(const Zone& zone) const {
 
 bool Range::contains(const Range& other) const {
   if (other.empty) return true;
-  return !empty && compare_lower(type, lower, other.lower) <= 0 && compare_upper(type, upper, other.upper) >= 0;
+  return !empty && std::is_lteq(compare_lower(type, lower, other.lower)) && std::is_gteq(compare_upper(type, upper, other.upper));
 }
 bool Range::contains(std::string_view value) const {
   const End point{std::string{value}, true};
@@ -185,7 +185,7 @@ bool Range::overlaps(const Range& other) const {
   return !empty && !other.empty && !parted(type, upper, other.lower) && !parted(type, other.upper, lower);
 }
 bool Range::before(const Range& other) const { return !empty && !other.empty && parted(type, upper, other.lower); }
-bool Range::starts_before(const Range& other) const { return compare_lower(type, lower, other.lower) < 0; }
+bool Range::starts_before(const Range& other) const { return std::is_lt(compare_lower(type, lower, other.lower)); }
 bool Range::adjoins(const Range& other) const {
   return !empty && !other.empty && (meet(type, upper, other.lower) || meet(type, other.upper, lower));
 }
@@ -193,8 +193,8 @@ bool Range::adjoins(const Range& other) const {
 Range Range::common(const Range& other) const {
   if (!overlaps(other)) return Range{.type = type, .empty = true, .lower = {}, .upper = {}};
   return Range{.type = type,
-               .lower = compare_lower(type, lower, other.lower) >= 0 ? lower : other.lower,
-               .upper = compare_upper(type, upper, other.upper) <= 0 ? upper : other.upper};
+               .lower = std::is_gteq(compare_lower(type, lower, other.lower)) ? lower : other.lower,
+               .upper = std::is_lteq(compare_upper(type, upper, other.upper)) ? upper : other.upper};
 }
 
 SqlResult<Range> Range::joined(const Range& other, bool over_gaps) const {
@@ -202,14 +202,14 @@ SqlResult<Range> Range::joined(const Range& other, bool over_gaps) const {
   if (other.empty) return *this;
   if (!over_gaps && !overlaps(other) && !adjoins(other)) return refuse("22000", "result of range union would not be contiguous");
   return Range{.type = type,
-               .lower = compare_lower(type, lower, other.lower) <= 0 ? lower : other.lower,
-               .upper = compare_upper(type, upper, other.upper) >= 0 ? upper : other.upper};
+               .lower = std::is_lteq(compare_lower(type, lower, other.lower)) ? lower : other.lower,
+               .upper = std::is_gteq(compare_upper(type, upper, other.upper)) ? upper : other.upper};
 }
 
 SqlResult<Range> Range::without(const Range& other) const {
   if (!overlaps(other)) return *this;
-  const bool left = compare_lower(type, lower, other.lower) < 0;
-  const bool right = compare_upper(type, upper, other.upper) > 0;
+  const bool left = std::is_lt(compare_lower(type, lower, other.lower));
+  const bool right = std::is_gt(compare_upper(type, upper, other.upper));
   if (left && right) return refuse("22000", "result of range difference would not be contiguous");
   if (!left && !right) return Range{.type = type, .empty = true, .lower = {}, .upper = {}};
   Range out = *this;

@@ -33,7 +33,7 @@ std::vector<const Table*> PreparedReport::scanned_tables() const {
 Result<Plan*> PreparedReport::query(const std::string& sql) {
   if (const auto known = queries_.find(sql); known != queries_.end()) return &known->second;
   const bool has_tree = planned_.remainder_tree && sql == planned_.remainder;
-  auto prepared = Query::prepare(db_, has_tree ? std::move(planned_.remainder_tree) : parse_owned(sql));
+  auto prepared = Query::prepare(db_, has_tree ? planned_.remainder_tree : parse_owned(sql));
   if (!prepared) return std::unexpected(prepared.error());
   return &queries_.emplace(sql, Plan{.main = *std::move(prepared), .body = PartPlan{}}).first->second;
 }

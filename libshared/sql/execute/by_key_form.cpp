@@ -150,8 +150,11 @@ class ByKeyCompiler {
     if (i == expressions_.size()) return true;
     constexpr int default_field = 4;
     const auto columns = Query::prepare_declared(site_.db, "PRAGMA main.table_info(" + quote_name(stage_name(table_.name)) + ")");
-    for (i = 0; columns && i < expressions_.size() && columns->step() == SQLITE_ROW; ++i)
-      if (takes_default(i) && !(expressions_[i] = parsed(columns->text(default_field)))) return false;
+    for (i = 0; columns && i < expressions_.size() && columns->step() == SQLITE_ROW; ++i) {
+      if (!takes_default(i)) continue;
+      expressions_[i] = parsed(columns->text(default_field));
+      if (!expressions_[i]) return false;
+    }
     return i == expressions_.size();
   }
 

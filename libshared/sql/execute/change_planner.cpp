@@ -240,7 +240,7 @@ SqlResult<std::optional<RowLoad>> ChangePlanner::move_to_stage(const ParsedState
   }
   if (!searches) return sql::move_to_stage(s, head, table, changes, Place::top);
   Replacements with_tokens = changes;
-  const auto load = sql::move_to_stage(s, head, table, changes, Place::top, once);
+  auto load = sql::move_to_stage(s, head, table, changes, Place::top, once);
   if (!name_token_conditions(s, schema_, with_tokens)) return load;
   const auto narrowed = sql::move_to_stage(s, head, table, with_tokens, Place::top, once);  // only the load reads an index
   return Query::prepare(db_, *lay_out(narrowed->query)) ? narrowed : load;
@@ -340,7 +340,8 @@ SqlResult<void> ChangePlanner::add_programs(const ParsedStatement& s, const Tabl
 /// SQLite's words about the user's own text, where it refuses that too: the rewritten one may have other columns.
 SqlError ChangePlanner::refusal(const ParsedStatement& s, const DmlHead& head, const Table& table, SqlError error) const {
   const auto judged = prepare(s, rename_target(s, head, table));
-  return judged ? std::move(error) : judged.error();
+  if (judged) return error;
+  return judged.error();
 }
 
 /// Mostly SQLite finds a syntax error. Otherwise it would only say that a read table cannot be changed.

@@ -146,7 +146,7 @@ struct Step {
 struct Report {
   std::vector<Step> steps{};            // they run in this order: constants and subqueries may read the outputs of earlier ones
   std::string remainder{};              // the whole statement, over their outputs
-  StatementPtr remainder_tree{};        // the same, until it is prepared
+  StatementPtr remainder_tree{};        // the same as a tree
   std::vector<std::string> refusals{};  // why other SELECTs of large tables have no step
 };
 
