@@ -42,25 +42,25 @@ SqlResult<std::string> next(uint32_t type, const std::string& value) {
 std::strong_ordering compare_lower(uint32_t type, const Range::End& a, const Range::End& b) {
   if (!a.value || !b.value) return a.value.has_value() <=> b.value.has_value();
   const auto order = compare_elements(element_of_range(type), *a.value, *b.value);
-  return order != 0 ? order : b.inside <=> a.inside;
+  return std::is_neq(order) ? order : b.inside <=> a.inside;
 }
 std::strong_ordering compare_upper(uint32_t type, const Range::End& a, const Range::End& b) {
   if (!a.value || !b.value) return b.value.has_value() <=> a.value.has_value();
   const auto order = compare_elements(element_of_range(type), *a.value, *b.value);
-  return order != 0 ? order : a.inside <=> b.inside;
+  return std::is_neq(order) ? order : a.inside <=> b.inside;
 }
 
 /// An upper end and a lower one of another range leave nothing in common.
 bool parted(uint32_t type, const Range::End& upper, const Range::End& lower) {
   if (!upper.value || !lower.value) return false;
   const auto order = compare_elements(element_of_range(type), *upper.value, *lower.value);
-  return order < 0 || (order == 0 && !(upper.inside && lower.inside));
+  return std::is_lt(order) || (std::is_eq(order) && !(upper.inside && lower.inside));
 }
 
 /// One begins where the other ends.
 bool meet(uint32_t type, const Range::End& upper, const Range::End& lower) {
   return upper.value && lower.value && upper.inside != lower.inside &&
-         compare_elements(element_of_range(type), *upper.value, *lower.value) == 0;
+         std::is_eq(compare_elements(element_of_range(type), *upper.value, *lower.value));
 }
 
 }  // namespace
