@@ -68,7 +68,7 @@ test_set_up 'three machines, and a bucket' '
 
 test_expect_success 'looking' '
 	for name in look report events add slow upgrade; do test_within 30 job $name || return; done && grep -i "</html>" night.html &&
-	job_at 10.0.0.2 events
+	test_within 30 job_at 10.0.0.2 events
 '
 
 test_expect_success 'a machine is down, and comes back' '
