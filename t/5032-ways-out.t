@@ -15,7 +15,8 @@ lines() {
 
 # What the source can store, by the words that `covers` lines have for it.
 storable() {
-	grep -ohE '&[A-Z][A-Za-z]+::[a-z_]+' "$1/sql/parse/schema.hpp" "$1/sql/parse/access.hpp" "$1/sql/parse/object_record.hpp" | tr -d '&'
+	grep -ohE '&[A-Z][A-Za-z]+::[a-z_]+' "$1/sql/parse/schema.hpp" "$1/sql/parse/access.hpp" "$1/sql/parse/reference.hpp" \
+		"$1"/sql/parse/*_record.hpp | tr -d '&'
 	sed -n 's/.*MetaKey{"\([^"]*\)".* saved,.*/\1/p' "$1/proto/meta_list.hpp"
 	grep -rohE 'append_key_prefix\([a-z_.]+, (codec::)?system_table, (codec::|proto::)?[a-z_]+' "$1" | sed 's/.*[ :]//'
 	grep -rohE '"(Create|Alter|Define|Composite|View|Index|Rule|Grant|Comment)[A-Za-z]*Stmt"' "$1/pg" | tr -d '"'

@@ -104,7 +104,7 @@ class Closure {
 
   /// Its triggers and policies, the query of a materialized view, and partitions.
   void add_parts_of(const std::string& name) {
-    for (const sql::Trigger* trigger : saved_.triggers_of(name)) add(*trigger);
+    for (const sql::Trigger* trigger : saved_.triggers_and_rules_of(name)) add(*trigger);
     for (const sql::Policy* policy : saved_.policies_on(name)) add(*policy);
     for (const sql::Partition& below : sql::partitions_of(saved_, name)) {
       chosen_.needed.insert(below.id);

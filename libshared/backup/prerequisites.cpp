@@ -31,7 +31,9 @@ bool is_among(const std::set<sql::PossibleName>& names, const auto& object) {
 
 /// The definition of a type or a function without its comment; empty: it is another object.
 std::string meaning_of(const sql::SchemaObject& object) {
-  return object.record ? sql::printed_record("it", {object.record->definition}) : "";
+  return object.record && object.kind() != sql::ObjectKind::materialized_query
+             ? sql::printed_record("it", {object.record->definition})
+             : "";
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 // A `leading_field` is a number that readers must not skip. Unless it is zero it precedes the fields, so older readers refuse the value.
 // Such a struct also has a `trailing_field`, which follows the fields unless all its bits are set. Older readers skip it.
 // A BytesView is written as Bytes are, and refers to the input when it is read.
+// A map is an array of [key, value].
 // A variant is [alternative, value]; the order of its alternatives is a wire number too.
 #pragma once
 
@@ -13,6 +14,7 @@
 #include <array>
 #include <concepts>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <type_traits>
@@ -45,6 +47,10 @@ template <class>
 inline constexpr bool is_vector = false;
 template <class T>
 inline constexpr bool is_vector<std::vector<T>> = true;
+template <class>
+inline constexpr bool is_map = false;
+template <class Key, class T>
+inline constexpr bool is_map<std::map<Key, T>> = true;
 template <class>
 inline constexpr bool is_optional = false;
 template <class T>
@@ -107,7 +113,7 @@ void pack(Packer& p, const T& value) {
     } else {
       p.nil();
     }
-  } else if constexpr (detail::is_vector<T>) {
+  } else if constexpr (detail::is_vector<T> || detail::is_map<T>) {
     p.array(static_cast<uint32_t>(value.size()));
     for (const auto& item : value) pack(p, item);
   } else if constexpr (detail::is_pair<T>) {
@@ -171,6 +177,10 @@ void unpack(Unpacker& u, T& value) {
     value.reserve(std::min<size_t>(items, detail::reserved_bytes_max / sizeof(typename T::value_type)));
     for (uint32_t i = 0; i < items && u.ok(); ++i) unpack(u, value.emplace_back());
     u.leave();
+  } else if constexpr (detail::is_map<T>) {
+    std::vector<std::pair<typename T::key_type, typename T::mapped_type>> entries;
+    unpack(u, entries);
+    value = {entries.begin(), entries.end()};
   } else if constexpr (detail::is_pair<T>) {
     u.array();
     unpack(u, value.first);

@@ -378,7 +378,7 @@ struct Trace::Impl {
   const Table* text_written_by(const Table& table, StatementKind kind) const {
     if (table.text) return &table;
     if (kind == StatementKind::update && rows.at(table.id).origin != 0) return nullptr;
-    for (const sql::Trigger* trigger : schema.triggers_of(table.name))
+    for (const sql::Trigger* trigger : schema.triggers_and_rules_of(table.name))
       for (const uint64_t id : sql::rewrite_trigger(trigger->sql, schema).writes)
         if (schema.tables.at(id).text) return &schema.tables.at(id);
     return nullptr;
@@ -419,7 +419,7 @@ struct Trace::Impl {
       if (!more) return refuse(more.error());
       if (!*more) break;
     }
-    if (schema.triggers_of(table.name).empty()) return {};
+    if (schema.triggers_and_rules_of(table.name).empty()) return {};
     for (const auto& [id, other] : schema.tables) {
       if (rows.at(id).origin == 0) continue;
       const auto any = Query::prepare(db->get(), "SELECT 1 FROM main." + sql::quote_name(other.name));

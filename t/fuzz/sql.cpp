@@ -92,7 +92,7 @@ void check_descriptors(std::string_view text) {
   const IndexDescriptor index = IndexDescriptor::decode(text);
   DDB_ASSERT(!index.exclusion || index.exclusion->keys.size() == index.columns.size());
   (void)ObjectDescriptor::decode("f()", text);
-  (void)TriggerDescriptor::decode(text);
+  (void)descriptor_of(Trigger{.name = {}, .table = {}, .sql = std::string{text}});
 }
 
 void check_tree(const ParsedStatement& s, const Schema& schema) {

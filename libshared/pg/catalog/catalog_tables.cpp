@@ -62,11 +62,6 @@ Array shown_view_options(const Schema& schema, uint64_t id) {
   return out;
 }
 
-bool has_rules(const Schema& schema, const std::string& relation) {
-  return std::ranges::any_of(schema.triggers_of(relation),
-                             [](const sql::Trigger* one) { return one->identity.kind == sql::ObjectKind::rule; });
-}
-
 bool has_triggers(const Schema& schema, const std::string& view) {
   return std::ranges::any_of(schema.triggers_of(view),
                              [](const sql::Trigger* one) { return descriptor_of(*one).function.has_value(); });
@@ -110,8 +105,8 @@ void pg_class(Rows& out, const Schema& schema) {
     out.set("reltype, relam, relhasindex, relchecks",
             {type_of_composite(table.name), heap, !indexes.empty(), checked.count(&table)});
     out.set("relhastriggers, relrowsecurity, relforcerowsecurity",
-            {keyed.contains(&table) || schema.has_triggers(table.name), enabled, forced});
-    out.set("relhasrules", {has_rules(schema, table.name) || find_query(schema, table.name) != nullptr});
+            {keyed.contains(&table) || !schema.triggers_of(table.name).empty(), enabled, forced});
+    out.set("relhasrules", {!schema.rules_of(table.name).empty() || find_query(schema, table.name) != nullptr});
     if (const auto partition = Partition::find(schema, table.name))
       out.set("relispartition, relpartbound", {true, shown_bound(*partition)});
     if (PartitionKey::of(table)) out.set("relam, relkind, relhassubclass", {0, "p", !partitions_of(schema, table.name).empty()});
@@ -281,7 +276,7 @@ void pg_rewrite(Rows& out, const Schema& schema) {
   for (const auto& [id, view] : schema.views)
     if (const int64_t made = relation_of(schema, view); made != 0) out.add({made + rule_oids, "_RETURN", made, "1", "O", true});
   for (const auto& [id, rule] : schema.triggers) {
-    if (rule.identity.kind != sql::ObjectKind::rule) continue;
+    if (!rule.is_rule()) continue;
     const std::string_view event = descriptor_of(rule).event;
     const char* const type = event == "UPDATE" ? "2" : event == "INSERT" ? "3" : "4";
     out.add({oid_of(id), rule.identity.name, relation_number(schema, rule.table), type, "O", define::is_instead(rule)});

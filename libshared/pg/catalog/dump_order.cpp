@@ -52,7 +52,7 @@ void add_triggers_and_policies(Rows& out, const Schema& schema) {
 
 /// A view does not store these, so its source is bound again. Returns none if that fails.
 std::set<uint64_t> grouped_keys_of(const sql::View& view, const Schema& schema, const Zone& zone) {
-  const auto source = present_source(sql::ViewText::decode(view.sql), schema, zone);
+  const auto source = present_source(as_view(view), schema, zone);
   const auto tree = source ? std::optional{Tree::of(*source)} : std::nullopt;
   if (!tree || !*tree || nodes_with((*tree)->root(), "groupClause").empty()) return {};
   queries::Resolutions found;

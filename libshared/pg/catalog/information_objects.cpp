@@ -22,9 +22,8 @@ namespace {
 using namespace catalog;
 
 bool is_changed_by_trigger(const Schema& schema, const sql::View& view, std::string_view event) {
-  return std::ranges::any_of(schema.triggers_of(view.name), [&](const sql::Trigger* trigger) {
-    return trigger->identity.kind != sql::ObjectKind::rule && descriptor_of(*trigger).event == event;
-  });
+  return std::ranges::any_of(schema.triggers_of(view.name),
+                             [&](const sql::Trigger* trigger) { return descriptor_of(*trigger).event == event; });
 }
 
 void information_schemata(Rows& out, const Schema& schema) {

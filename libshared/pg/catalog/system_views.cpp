@@ -32,8 +32,9 @@ std::string owner_of(const Environment& environment, const Schema& schema, uint6
 void pg_tables(Rows& out, const Schema& schema) {
   for (const auto& [id, table] : schema.tables)
     if (!sql::Sequence::of(table) && find_query(schema, table.name) == nullptr)
-      out.add({table.identity.place(), owner_of(out.environment, schema, id), null, !indexes_of(table).empty(), false,
-               schema.has_triggers(table.name), sql::RowSecurity::of(schema, table.name).enabled});
+      out.add({table.identity.place(), owner_of(out.environment, schema, id), null, !indexes_of(table).empty(),
+               !schema.rules_of(table.name).empty(), !schema.triggers_of(table.name).empty(),
+               sql::RowSecurity::of(schema, table.name).enabled});
 }
 
 void pg_views(Rows& out, const Schema& schema) {
@@ -45,7 +46,7 @@ void pg_views(Rows& out, const Schema& schema) {
 
 void pg_rules(Rows& out, const Schema& schema) {
   for (const auto& [id, rule] : schema.triggers)
-    if (rule.identity.kind == sql::ObjectKind::rule)
+    if (rule.is_rule())
       out.add({place_of(schema, rule.table), rule.identity.name,
                define::shown_rule(rule, schema, out.environment.settings->zone(), {"public"})});
 }

@@ -70,7 +70,7 @@ std::string with_defaults_of(const sql::View& replaced, const std::string& creat
   if (before.options.defaults.empty()) return create;
   const std::vector<std::string> were = before.column_names();
   sql::ViewOptions kept;
-  for (const std::string& name : sql::ViewText::decode(create).column_names())
+  for (const std::string& name : sql::view_in(create).column_names())
     kept.defaults.emplace_back(before.options.default_at(static_cast<size_t>(std::ranges::find(were, name) - were.begin())));
   return sql::with_view_options(create, kept);
 }

@@ -13,6 +13,7 @@
 #include "sql/parse/same_steps.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
+#include "sql/schema_text/trigger_text.hpp"
 
 namespace ddb::pg::define {
 
@@ -76,7 +77,7 @@ std::string rule_from_source(const sql::Trigger& rule, const sql::RuleSource& so
   reading.text = text;
   const Tree tree = must(Tree::of(text));
   const std::string trigger = translated_rule(read_rule(tree.root(), rule.table, reading), reading);
-  return sql::placed_trigger(source.added_to(trigger), rule.table, descriptor_of(rule).marks);
+  return sql::placed_trigger(with_rule_source(trigger, source), rule.table, descriptor_of(rule).marks);
 }
 
 std::string stored_rule(std::string_view name, std::string_view table) { return fmt::format("rule {} on {}", name, table); }
@@ -92,7 +93,7 @@ std::string rule_trigger(const RuleCommand& rule, const Reading& reading) {
   };
   sql::RuleSource source{.condition = qualified("SELECT ", rule.condition)};
   for (const std::string& action : rule.actions) source.actions.push_back(qualified("", action));
-  return source.added_to(trigger);
+  return with_rule_source(trigger, source);
 }
 
 bool is_instead(const sql::Trigger& rule) { return !sql::parse_trigger(sql::parse_statement(rule.sql)).is_after; }

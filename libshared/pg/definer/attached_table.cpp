@@ -58,12 +58,12 @@ void AttachedTable::check_dependents() const {
     if (is_named(define::relations_changed_by(trigger.sql), table_->name))
       stop("0A000", fmt::format(R"(trigger or rule "{}" changes table "{}", and prevents it from becoming a partition)",
                                 trigger.identity.name, table_->name));
-  for (const sql::Trigger* const trigger : schema_.triggers_of(table_->name)) {
+  for (const sql::Trigger* const trigger : schema_.triggers_and_rules_of(table_->name)) {
     const auto own = trigger_command(*trigger);
     if (!own || table_->id >= sql::temporary_ids || (own->each_row && own->has_transitions()))
       stop("0A000", fmt::format(R"(trigger or rule "{}" prevents table "{}" from becoming a partition)", trigger->identity.name,
                                 table_->name));
-    for (const sql::Trigger* const other : schema_.triggers_of(ancestors_.front()->name))
+    for (const sql::Trigger* const other : schema_.triggers_and_rules_of(ancestors_.front()->name))
       if (const auto inherited = trigger_command(*other); inherited && inherited->each_row && inherited->name == own->name)
         stop("42710", fmt::format(R"(trigger "{}" for relation "{}" already exists)", own->name, table_->name));
   }

@@ -119,7 +119,7 @@ void Definer::move_rows(const std::string& sql, bool checks_keys) {
   connection_->note_effect();
   const std::string changed = sql::parse_statement(sql).head.dml.table;
   const DisableTriggers before = switches_.told();
-  const bool has_triggers = schemas_.without_partition_tables()->has_triggers(changed);
+  const bool has_triggers = schemas_.without_partition_tables()->has_triggers_or_rules(changed);
   must(switches_.tell_session({.of_keys = !checks_keys, .of_triggers = has_triggers || before.of_triggers}));
   const auto stored = schema();
   const sql::Table* const table = stored->find_table(sql::parse_statement(sql).head.dml.table);

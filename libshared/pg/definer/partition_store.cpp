@@ -7,6 +7,7 @@
 #include "sql/numbering/sequence.hpp"
 #include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
+#include "sql/schema_text/trigger_text.hpp"
 
 namespace ddb::pg {
 
@@ -113,15 +114,15 @@ void PartitionStore::give_triggers(const Attached& taken) {
 void PartitionStore::pass_trigger_states(const std::string& parent, const std::vector<std::string>& added) {
   const auto schema = stored();
   const std::string root = root_of(*schema, parent);
-  std::vector<sql::Restatement> texts;
+  std::vector<sql::Restatement> changed;
   for (const sql::Trigger* const trigger : schema->triggers_of(root)) {
     sql::TriggerMarks marks = descriptor_of(*trigger).marks;
     std::erase_if(marks.states, [&](const auto& entry) { return root_of(*schema, entry.first) != root; });
     for (const std::string& name : added)
       if (marks.states.contains(parent)) marks.states[name] = marks.state_in(parent);
-    if (marks != descriptor_of(*trigger).marks) texts.push_back({trigger->id, sql::placed_trigger(trigger->sql, root, marks)});
+    if (marks != descriptor_of(*trigger).marks) changed.push_back(sql::Restatement::of(with_marks(*trigger, root, marks)));
   }
-  restate(texts);
+  restate(changed);
 }
 
 }  // namespace ddb::pg

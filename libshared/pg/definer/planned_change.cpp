@@ -90,11 +90,11 @@ void PlannedChange::set_views_aside() {
         fate == depend::Fate::print && one.kind == depend::Dependent::Kind::view && one.form != depend::Dependent::Form::unbound;
     const sql::View* const view = is_printed ? all->find_view(one.holder) : nullptr;
     if (view == nullptr) continue;
-    sql::ViewText text = sql::ViewText::decode(view->sql);
+    sql::ViewText text = as_view(*view);
     std::string results;
     for (const std::string& name : column_names_of(*view, reading_of(*all))) append(results, "NULL AS " + sql::quote_name(name));
     text.sql = "SELECT " + results, text.query.references.clear();
-    if (!results.empty()) blanks.push_back({view->id, text.encode()});
+    if (!results.empty()) blanks.push_back({view->id, printed_view(text)});
   }
   restate(blanks);
 }

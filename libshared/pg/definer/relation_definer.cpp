@@ -64,7 +64,7 @@ std::vector<std::string> children_first(std::vector<std::string> tables, const s
 /// 42809: it is no view. 42P16, under ddb.strict: the CREATE VIEW lacks one of its columns, or gives that another type.
 void check_replaceable(const sql::View& view, const std::string& create, const sql::Strictness& strictness) {
   if (view.kind() != sql::ObjectKind::view) stop("42809", "\"" + view.name + "\" is not a view");
-  const sql::ViewText was = sql::ViewText::decode(view.sql), is = sql::ViewText::decode(create);
+  const sql::ViewText was = as_view(view), is = sql::view_in(create);
   const auto name = [](const sql::ViewText& text, size_t i) {
     return i < text.columns.size() ? text.columns[i] : text.results[i].name;
   };
@@ -141,7 +141,7 @@ std::string RelationDefiner::run_script(const ScriptCommand& command, bool alone
   const auto before = schema();
   const sql::Head head = command.tag == "CREATE VIEW" ? sql::parse_statement(command.statements.back()).head : sql::Head{};
   if (!head.object.empty()) {  // the new query has to be good before the old one goes
-    const std::string query = sql::ViewText::decode(command.statements.back()).sql;
+    const std::string query = sql::view_in(command.statements.back()).sql;
     must(planner().add_functions_for(query));
     must(unplaced(session().describe(query)));
   }
@@ -274,7 +274,7 @@ std::string RelationDefiner::truncate(const TruncateCommand& command) {
     for (const std::string& table : order) {
       const auto partition = Partition::find(*with_temporaries(), table);
       const std::string& root = partition ? partition->root : table;
-      const bool has_triggers = seen->has_triggers(root) || this->schema()->has_triggers(root);
+      const bool has_triggers = seen->has_triggers_or_rules(root) || this->schema()->has_triggers_or_rules(root);
       if (phase != sql::TruncatePhase::rows && !has_triggers) continue;
       begin();
       if (!partition || phase != sql::TruncatePhase::rows) {

@@ -24,6 +24,7 @@
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/record_text.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
+#include "sql/schema_text/trigger_text.hpp"
 
 namespace ddb::pg {
 
@@ -31,7 +32,7 @@ namespace {
 
 bool is_called(const sql::Trigger& trigger, std::string_view name, std::string_view table) {
   if (!sql::same_name(trigger.table, table)) return false;
-  if (trigger.identity.kind == sql::ObjectKind::rule) return false;
+  if (trigger.is_rule()) return false;
   if (const auto command = trigger_command(trigger)) return command->name == name || trigger.name == name;
   // One of SQLite's clients, or one whose definition a release has stored with an open comment.
   return sql::same_name(trigger.name, name) || trigger.name.starts_with(fmt::format("{} on {}, ", name, trigger.table));

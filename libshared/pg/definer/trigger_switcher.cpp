@@ -6,6 +6,7 @@
 
 #include "pg/define/names.hpp"
 #include "pg/definer/partition_store.hpp"
+#include "sql/schema_text/trigger_text.hpp"
 
 namespace ddb::pg {
 
@@ -34,21 +35,21 @@ void TriggerSwitcher::step(const std::string& name, const SwitchTrigger& change)
   if (change.name.empty() && !disables) switch_triggers(name, {});
   if (is_temporary) return;
   const std::vector<const sql::Trigger*> originals = stored->triggers_of(root_of(*stored, name));
-  std::vector<sql::Restatement> texts;
+  std::vector<sql::Restatement> changed;
   bool is_found = change.name.empty();
   for (const sql::Trigger* const trigger : seen->triggers_of(name)) {
     const auto original = std::ranges::find(originals, trigger->name, &sql::Trigger::name);
-    if (original == originals.end() || trigger->identity.kind == sql::ObjectKind::rule) continue;
+    if (original == originals.end()) continue;
     const auto command = trigger_command(*trigger);
     if (!change.name.empty() && (command ? command->name : trigger->name) != change.name) continue;
     if (!command && fires_in(change.state, true))
       define::unsupported("ENABLE REPLICA or ALWAYS of a trigger in SQLite's dialect", "let it call a function");
     is_found = true;
-    std::string text = sql::placed_trigger(trigger->sql, (*original)->table, switched_marks(*seen, *trigger, change));
-    if (text != trigger->sql) texts.push_back({(*original)->id, std::move(text)});
+    const sql::Trigger switched = with_marks(**original, (*original)->table, switched_marks(*seen, *trigger, change));
+    if (switched != **original) changed.push_back(sql::Restatement::of(switched));
   }
   if (!is_found) stop("42704", is_missing("trigger \"" + change.name + "\" for table", name));
-  restate(texts);
+  restate(changed);
   if (change.of_keys) switch_keys(*table, disables);
 }
 

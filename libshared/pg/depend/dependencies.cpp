@@ -166,7 +166,7 @@ std::vector<Dependent> read_rule(const sql::Trigger& trigger, const Reading& rea
                  .name = trigger.name,
                  .form = Dependent::Form::unbound,
                  .text = {"", suggested_references(trigger.sql, trigger.table, reading.schema)},
-                 .is_rule = trigger.identity.kind == sql::ObjectKind::rule};
+                 .is_rule = trigger.is_rule()};
   std::vector out{part};
   if (!define::has_valid_source(trigger, reading.schema, reading.zone)) return out;
   part.form = Dependent::Form::source;
@@ -312,7 +312,7 @@ std::vector<Dependent> Dependencies::read(const sql::SchemaObject& view) const {
 Dependent Dependencies::read_query(const sql::View& view) const {
   const std::string_view table = materialized_by(view);
   Dependent out{Part::view, view.name, table.empty() ? view.name : std::string{table}};
-  sql::ViewText text = sql::ViewText::decode(view.sql);
+  sql::ViewText text = as_view(view);
   if (text.is_bound()) {
     out.text = std::move(text.query);
   } else if (auto adopted = adopted_view(text, reading_)) {

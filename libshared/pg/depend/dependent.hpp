@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "sql/schema_text/reference.hpp"
+#include "sql/parse/reference.hpp"
 
 namespace ddb::pg::depend {
 

@@ -25,6 +25,7 @@
 #include "sql/schema_text/record_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
+#include "sql/schema_text/trigger_text.hpp"
 
 namespace ddb::pg::depend {
 
@@ -37,6 +38,14 @@ using define::must;
 void replace_part(std::string& text, std::string_view part, const std::string& by) {
   text.replace(static_cast<size_t>(part.data() - text.data()), part.size(), by);
 }
+
+/// A materialized view's query loses its record, and gets the one that this text implies when it is stored.
+void set_text(sql::View& view, std::string create) {
+  view.sql = std::move(create);
+  view.record.reset();
+}
+
+void set_text(sql::Trigger& trigger, std::string create) { trigger = with_text(trigger, std::move(create)); }
 
 /// A text of an unbound dependent, with the names that its sequences have after the change. `head` makes a statement of it.
 std::string with_sequences_renamed(std::string_view text, const Dependent& one, std::string_view head = {}) {
@@ -69,7 +78,7 @@ class Reprinter {
     each_step(&Reprinter::translate);
     for (const Change& change : plan_.changes)
       if (change.verb == Change::Verb::rename && change.kind == Use::object && Partition::find(before_, change.object))
-        for (auto& [id, trigger] : after_.triggers) trigger.sql = with_renamed_partition(trigger, change.object, change.new_name);
+        for (auto& [id, trigger] : after_.triggers) trigger = with_renamed_partition(trigger, change.object, change.new_name);
     for (const auto& [id, name] : routine_names_) rename_record(after_.routines.at(id), name);
     collect(before_.objects(), after_.objects());
     collect(before_.tables, after_.tables);
@@ -93,7 +102,7 @@ class Reprinter {
         define::stop(plan_.changes.front().verb == Change::Verb::drop ? "2BP01" : "0A000",
                      fmt::format("this change would break {}: {}", described(step.dependent), done.error().error.message),
                      "drop that first, and create it again afterwards");
-      if (step.dependent.kind == Part::view) view_of(step.dependent).sql = before_.find_view(step.dependent.holder)->sql;
+      if (step.dependent.kind == Part::view) set_text(view_of(step.dependent), before_.find_view(step.dependent.holder)->sql);
     }
   }
 
@@ -160,6 +169,7 @@ class Reprinter {
   }
 
   void rename(sql::SchemaObject& view, const Change& change) const {
+    if (view.kind() == sql::ObjectKind::materialized_query) view.record.reset();  // its text is about to change
     if (change.kind == Use::object && view.record) {
       rename_record(view, change.new_name);
     } else if (change.kind == Use::object) {
@@ -172,10 +182,10 @@ class Reprinter {
       record->attributes.at(record->place(change.part).value()).name = change.new_name;
       view = with_definition(view, sql::CompositeDescriptor{record->attributes});
     } else if (view.kind() != sql::ObjectKind::partition) {
-      sql::ViewText text = sql::ViewText::decode(view.sql);
+      sql::ViewText text = as_view(view);
       text.columns = column_names_of(view, reading_);
       std::ranges::replace(text.columns, change.part, change.new_name);
-      view.sql = text.encode();
+      set_text(view, printed_view(text));
     }
   }
 
@@ -226,33 +236,32 @@ class Reprinter {
   }
 
   void print_unbound_view(const Dependent& one) {
-    std::string& text = view_of(one).sql;
+    std::string text = view_of(one).sql;
     rename_tokens(text);
-    text = with_sequences_renamed(text, one);
+    set_text(view_of(one), with_sequences_renamed(text, one));
   }
 
   /// Until it is translated, its SQL only tells the views above it which functions it calls.
   void print_query(const Dependent& one) {
     sql::View& view = view_of(one);
-    sql::ViewText text = sql::ViewText::decode(view.sql);
+    sql::ViewText text = as_view(view);
     text.query = {printed(one, Spelling::qualified)};
     for (const std::string& callee : callees_of(one.text, *seen_))
       text.query.references.push_back({Use::object, callee, "", callee});
     if (!text.is_bound()) rename_tokens(text.sql);
-    view.sql = text.encode();
+    set_text(view, printed_view(text));
   }
 
   void translate_query(const Dependent& one) {
     sql::View& view = view_of(one);
-    const sql::ViewText was = sql::ViewText::decode(view.sql);
+    const sql::ViewText was = as_view(view);
     const std::vector<std::string> callees = callees_of(one.text, *seen_);
     const sql::ViewText is = must(bound_view(was, reading_of(&callees)));
     constexpr auto name = &sql::ViewText::Result::name;
     if (was.is_bound() && !std::ranges::equal(was.results, is.results, {}, name, name))
       define::stop("0A000", "it would have other columns");
-    const std::string& stored = before_.views.at(view.id).sql;
-    view.sql = is.encode();
-    if (sql::ViewText::decode(stored) == sql::ViewText::decode(view.sql)) view.sql = stored;
+    set_text(view, printed_view(is));
+    if (as_view(before_.views.at(view.id)) == as_view(view)) set_text(view, before_.views.at(view.id).sql);
   }
 
   void redefine(const Dependent& one, sql::ObjectRecord::Definition definition) {
@@ -276,17 +285,18 @@ class Reprinter {
   }
 
   void print_trigger(const Dependent& one) {
-    trigger_of(one).sql = must(TriggerCommand::read(printed(one, Spelling::stored))).text_in_place_of(trigger_of(one));
+    set_text(trigger_of(one), must(TriggerCommand::read(printed(one, Spelling::stored))).text_in_place_of(trigger_of(one)));
   }
 
   /// Its stored name ends in that of its relation.
   void print_rule(const Dependent& one) {
-    std::string& text = trigger_of(one).sql;
-    text = with_sequences_renamed(text, one);
+    std::string text = with_sequences_renamed(trigger_of(one).sql, one);
     rename_tokens(text);
-    if (!one.is_rule) return;
-    const std::string name = fmt::format("rule {} on {}", trigger_of(one).identity.name, plan_.new_name(one.owner));
-    replace_part(text, sql::parse_statement(text).at(2), sql::quote_name(name));
+    if (one.is_rule) {
+      const std::string name = define::stored_rule(trigger_of(one).identity.name, plan_.new_name(one.owner));
+      replace_part(text, sql::parse_statement(text).at(2), sql::quote_name(name));
+    }
+    set_text(trigger_of(one), std::move(text));
   }
 
   void print_rule_part(const Dependent& one) {
@@ -304,7 +314,7 @@ class Reprinter {
     rule.table = plan_.new_name(one.owner);
     const std::vector<std::string> callees = callees_in(trigger_of(one).sql);
     (void)must(bound_rule_parts(source.mapped(), rule.table, reading_of(&callees)));
-    trigger_of(one).sql = define::rule_from_source(rule, source.mapped(), reading_of(&callees));
+    set_text(trigger_of(one), define::rule_from_source(rule, source.mapped(), reading_of(&callees)));
   }
 
   void print_policy(const Dependent& one) {

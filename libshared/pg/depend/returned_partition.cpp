@@ -10,6 +10,7 @@
 #include "pg/define/refusals.hpp"
 #include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
+#include "sql/schema_text/trigger_text.hpp"
 
 namespace ddb::pg::depend {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "pg/translate/reading.hpp"
-#include "sql/schema_text/reference.hpp"
+#include "sql/parse/reference.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg::depend {

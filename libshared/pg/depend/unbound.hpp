@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
+#include "sql/parse/reference.hpp"
 #include "sql/parse/schema.hpp"
-#include "sql/schema_text/reference.hpp"
 
 namespace ddb::pg::depend {
 

@@ -61,7 +61,7 @@ bool may_use_temporary_view(std::string_view statement, const sql::Schema& schem
 /// Returns the CREATE TEMP VIEW that means in `now` what `create` has meant in `then`; nullopt: it needs no other, or there is none.
 std::optional<std::string> with_present_columns(std::string_view view, std::string_view create, const sql::Schema& then,
                                                 const sql::Schema& now, const Zone& zone) {
-  const sql::ViewText stored = sql::ViewText::decode(create);
+  const sql::ViewText stored = sql::view_in(create);
   auto text = stored.is_bound() ? stored : adopted_view(stored, {.text = "", .schema = then, .zone = zone});
   if (!text) return std::nullopt;
   bool is_renamed = false;

@@ -357,8 +357,7 @@ std::optional<std::string> view_definition(const Call& call, int64_t number) {
 void rule_definition(const Call& call, int64_t rule, bool pretty) {
   const auto schema = call.schema();
   for (const auto& [id, one] : schema->triggers)
-    if (oid_of(id) == rule && one.identity.kind == sql::ObjectKind::rule)
-      return call.give(define::shown_rule(one, *schema, call.zone(), search_path(call)));
+    if (oid_of(id) == rule && one.is_rule()) return call.give(define::shown_rule(one, *schema, call.zone(), search_path(call)));
   const auto name = relation_name(*schema, rule - catalog::rule_oids);
   if (const auto query = name ? view_definition(call, rule - catalog::rule_oids) : std::nullopt)
     call.give(fmt::format("CREATE RULE \"_RETURN\" AS\n    ON SELECT TO {} DO INSTEAD {}",

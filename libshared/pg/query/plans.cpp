@@ -112,7 +112,7 @@ MergePlan plan_merge(Rewriter& rewriter, const Merge& merge) {
   };
   MergePlan out{.key_size = merge.keys.size(),
                 .is_temporary = table.id >= sql::temporary_ids,
-                .has_triggers = table.id >= sql::temporary_ids || schema.has_triggers(table.name),
+                .has_triggers = table.id >= sql::temporary_ids || schema.has_triggers_or_rules(table.name),
                 .has_policies = sql::RowSecurity::of(schema, table.name).enabled};
   for (Change action : merge.actions) {
     const bool is_matched = action.verb != Change::Verb::insert;

@@ -10,7 +10,7 @@
 
 #include "pg/query/bind/resolutions.hpp"
 #include "pg/translate/reading.hpp"
-#include "sql/schema_text/reference.hpp"
+#include "sql/parse/reference.hpp"
 
 namespace ddb::pg {
 

@@ -20,6 +20,7 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/edits.hpp"
 #include "sql/schema/twin_names.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/view_text.hpp"
 
 namespace ddb::pg {
@@ -182,7 +183,7 @@ class BoundPrinter {
     }
     for (const sql::Reference* const one : known) out.push_back(one->part);
     const sql::SchemaObject* const view = schema_.find_object(known.front()->object);
-    const sql::ViewText text = view == nullptr ? sql::ViewText{} : sql::ViewText::decode(view->sql);
+    const sql::ViewText text = view == nullptr ? sql::ViewText{} : as_view(*view);
     for (size_t i = out.size(); i < text.results.size(); ++i)
       out.push_back(i < text.columns.size() ? text.columns[i] : text.results[i].name);
     return out;

@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <string>
 
+#include "sql/parse/reference.hpp"
 #include "sql/parse/schema.hpp"
-#include "sql/schema_text/reference.hpp"
 
 namespace ddb::pg {
 

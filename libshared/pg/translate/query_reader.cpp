@@ -301,9 +301,8 @@ class QueryReader {
   std::vector<NamedKind> columns_of(const sql::View& view, const Reading& reading) {
     constexpr size_t depth_max = 16, stack_bytes_max = 512 << 10;
     if (const auto known = views_.find(view.id); known != views_.end()) return known->second;
-    views_[view.id] = {};                                             // it may read itself
-    const auto* const decoded = sql::object_as<sql::ViewText>(view);  // the stored view of a type can be read too
-    const sql::ViewText text = decoded != nullptr ? *decoded : sql::ViewText::decode(view.sql);
+    views_[view.id] = {};                      // it may read itself
+    const sql::ViewText text = as_view(view);  // the stored view of a type can be read too
     const std::vector<std::string> callees = text.is_bound() ? callees_of(text.query, reading.schema) : callees_in(text.sql);
     const auto typed = [&](std::string_view query) {
       if (query.empty() || depth_ == depth_max || stack_.exceeds(stack_bytes_max)) return std::vector<NamedKind>{};

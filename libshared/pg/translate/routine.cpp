@@ -29,6 +29,7 @@
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
+#include "sql/schema_text/trigger_text.hpp"
 
 namespace ddb::pg {
 
@@ -367,7 +368,7 @@ std::string TriggerCommand::create_text(const std::string& named, bool temporary
                                : fmt::format(" WHEN pg_fires({}{})", sql::quote_text(stored),
                                              temporary && each_row && timing == "BEFORE" ? ", " + sql::quote_text(table) : "");
   return fmt::format("CREATE {}TRIGGER {} {} {} ON {}{} {}", temporary ? "TEMP " : "", sql::quote_name(stored), timing, event,
-                     sql::quote_name(table), when, body.encode());
+                     sql::quote_name(table), when, printed_body(body));
 }
 
 std::string TriggerCommand::condition_with(int64_t tableoid) const {

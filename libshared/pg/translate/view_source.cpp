@@ -16,6 +16,7 @@
 #include "sql/parse/edits.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/schema_text/flat_comments.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/old_definitions.hpp"
 
 namespace ddb::pg {
@@ -55,7 +56,7 @@ SqlResult<StoredQuery> stored_query(const std::string& query, Reading reading, b
 std::string view_body(const StoredQuery& query, const Reading& reading) {
   const sql::ViewText plain{.query = {query.source}, .sql = query.sql};
   const bool binds = !query.columns.empty() && !names_temporary(query.sql, reading.schema);
-  return (binds ? bound_view(plain, reading).value_or(plain) : plain).body();
+  return printed_body(binds ? bound_view(plain, reading).value_or(plain) : plain);
 }
 
 SqlResult<sql::ViewText> bound_view(sql::ViewText view, Reading reading, std::string_view earlier) {
@@ -95,7 +96,7 @@ std::optional<std::string> present_source(const sql::ViewText& view, const sql::
 }
 
 std::string view_query(const sql::View& view, const sql::Schema& schema, const Zone& zone) {
-  const sql::ViewText text = sql::ViewText::decode(view.sql);
+  const sql::ViewText text = as_view(view);
   const auto source = present_source(text, schema, zone);
   const bool renames = source && !text.columns.empty() && !lists_all_columns(*source);  // so that it stays updatable
   const auto named = renames ? with_result_names(*source, text.columns) : std::nullopt;

@@ -61,7 +61,7 @@ bool is_for_owner_alone(const Schema& schema, Right right, uint64_t id) {
 
 /// The text after AS in CREATE VIEW.
 std::string executed_query_of(const View& view) {
-  const StatementPtr query = parse_owned(ViewText::decode(view.sql).sql);
+  const StatementPtr query = parse_owned(as_view(view).sql);
   if (query->tree().root() == nullptr) return failing_query("view " + view.name + " is nested too deeply");
   Replacements changes{*query};
   qualify_by_main(*query, changes);
@@ -380,13 +380,13 @@ struct Authorizer::Impl final : Examiner {
     if (right == Right::select && query.empty()) return {};
     const auto rights = view != nullptr && right == Right::select ? rights_of_view(id) : rights_of_owner(id);
     if (rights && rights->everything() && (query.empty() || !may_read_lesser_view(query))) return {};
-    if (!rights && view == nullptr && query.empty() && !schema->has_triggers(name)) return {};
+    if (!rights && view == nullptr && query.empty() && !schema->has_triggers_or_rules(name)) return {};
     if (!rights) return refuse(owner_is_missing(name));
     if (!query.empty()) {
       const auto inside = touched_by(query);
       return inside ? allowed(*inside, roles, *rights, depth) : std::unexpected(to_sql_error(inside.error()));
     }
-    for (const Trigger* trigger : schema->triggers_of(name)) {
+    for (const Trigger* trigger : schema->triggers_and_rules_of(name)) {
       const std::string sql = runnable_sql(*trigger);
       const ParsedStatement s = parse_statement(sql);
       if (fired_by(s) != right) continue;
@@ -422,7 +422,7 @@ struct Authorizer::Impl final : Examiner {
 
   /// Appends the accesses of the triggers that fire.
   SqlResult<void> waive_triggers(const Touch& change, uint64_t object, const Rights* by, std::vector<Touch>& caused) {
-    for (const Trigger* trigger : schema->triggers_of(change.object)) {
+    for (const Trigger* trigger : schema->triggers_and_rules_of(change.object)) {
       const std::string sql = runnable_sql(*trigger);
       const ParsedStatement s = parse_statement(sql);
       if (fired_by(s) != change.right || (by != nullptr && by->owns(object))) continue;
@@ -484,7 +484,7 @@ struct Authorizer::Impl final : Examiner {
   }
 
   SqlResult<void> own_triggers_free_of_policies(const Touch& touch, const Access& roles, const Rights& rights, Visits& visits) {
-    for (const Trigger* trigger : schema->triggers_of(touch.object)) {
+    for (const Trigger* trigger : schema->triggers_and_rules_of(touch.object)) {
       const std::string sql = runnable_sql(*trigger);
       const ParsedStatement s = parse_statement(sql);
       if (fired_by(s) != touch.right) continue;
@@ -495,7 +495,7 @@ struct Authorizer::Impl final : Examiner {
       auto inside = added ? touched_by_trigger(s, *trigger, on) : std::unexpected(added.error());
       if (!inside) return std::unexpected(to_sql_error(inside.error()));
       const TriggerDescriptor& facts = descriptor_of(*trigger);
-      if (is_unfiltered && facts.function && !facts.is_around_view)
+      if (is_unfiltered && facts.function && !facts.is_around_view())
         inside->insert({Right::select, trigger->table, {}});  // a function gets OLD, though the body does not name it
       if (auto done = free_of_policies(*inside, roles, rights, visits); !done) return done;
     }

@@ -19,7 +19,7 @@ bool acts_as_owner(const Schema& schema, uint64_t object) {
   if (schema.routines.contains(object)) return runs_as_owner(schema.routines.at(object));
   if (!schema.tables.contains(object)) return schema.views.contains(object);
   const Table& table = schema.tables.at(object);
-  return schema.has_triggers(table.name) || !descriptor_of(table).expiry.empty() ||
+  return schema.has_triggers_or_rules(table.name) || !descriptor_of(table).expiry.empty() ||
          materialized_query_of(schema, table) != nullptr || (table.text && table.text->content == Content::external);
 }
 

@@ -291,7 +291,7 @@ class Securer {
     auto owner = examiner_.rights_of_view(view.id);
     if (owner && view.kind() == ObjectKind::partition) owner->lift_force();
     const StatementPtr query =
-        schema_.derived<ViewQueries>()->of(view.id, [&] { return self_contained(ViewText::decode(runnable_sql(view)).sql); });
+        schema_.derived<ViewQueries>()->of(view.id, [&] { return self_contained(view_in(runnable_sql(view)).sql); });
     if (!owner) deny("view " + view.name, "its owner does not exist any more");
     const StatementPtr rows =
         takes_step() ? secured({.s = *query, .rights = *owner, .stored = true, .is_locked = is_locked}) : nullptr;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <ranges>
 #include <string>
 #include <utility>
 
@@ -45,26 +46,33 @@ std::unexpected<Error> damaged(const Bytes& key) {
   return fail(Code::bad_data, "metadata key " + key + " does not hold what it should");
 }
 
-/// What is stored under trigger_prefix. Release 0.5.0 skips the policy's fields, and leaves them out if it writes the record again, so they
-/// cannot outlast the text that was printed from them.
-struct TriggerRecord : Trigger {
+/// What is stored under trigger_prefix: a text, and either the policy or the record that it was printed from. Release 0.5.0 skips these, and
+/// leaves them out if it writes the key again, so they cannot outlast their text.
+struct TriggerEntry : Trigger {
   std::optional<Policy> policy{};
 
   static constexpr auto fields() {
     return FieldList<&Trigger::id, &Trigger::name, &Trigger::table, &Trigger::sql, &Trigger::oldest_sqlite, &Trigger::identity,
-                     &TriggerRecord::policy>{};
+                     &TriggerEntry::policy, &Trigger::record>{};
   }
 };
-static_assert(decltype(TriggerRecord::fields())::size == decltype(Trigger::fields())::size + 1,
-              "a new field of Trigger has to follow the policy");
+static_assert(decltype(TriggerEntry::fields())::size == decltype(Trigger::fields())::size + 2,
+              "a new field of Trigger has to follow the policy and the record");
+
+bool is_sound(const Policy& policy) { return policy.kind <= Policy::Kind::forced && (policy.is_switch() || !policy.roles.empty()); }
+
+bool is_sound(const TriggerRecord& record) {
+  const auto is_state = [](TriggerState state) { return state <= TriggerState::always; };
+  return is_state(record.marks.state) && std::ranges::all_of(std::views::values(record.marks.states), is_state);
+}
 
 Result<void> read_trigger(const env::MetaEntry& entry, Schema& schema) {
-  const auto record = codec::decode<TriggerRecord>(entry.value);
-  if (!record) return damaged(entry.key);
-  const std::optional<Policy>& policy = record->policy;
-  if (policy && (policy->kind > Policy::Kind::forced || (!policy->is_switch() && policy->roles.empty()))) return damaged(entry.key);
-  put_trigger(schema, static_cast<const Trigger&>(*record), policy ? &*policy : nullptr);
-  if (schema.triggers.contains(record->id)) descriptor_of(schema.triggers.at(record->id));  // as in read_object()
+  const auto stored = codec::decode<TriggerEntry>(entry.value);
+  if (!stored) return damaged(entry.key);
+  const std::optional<Policy>& policy = stored->policy;
+  if ((policy && !is_sound(*policy)) || (stored->record && (policy || !is_sound(*stored->record)))) return damaged(entry.key);
+  put_trigger(schema, static_cast<const Trigger&>(*stored), policy ? &*policy : nullptr);
+  if (schema.triggers.contains(stored->id)) descriptor_of(schema.triggers.at(stored->id));  // as in read_object()
   return {};
 }
 
@@ -114,24 +122,25 @@ Result<void> read_entry(const env::MetaEntry& entry, StoredSchema& stored) {
   return {};  // else a newer program's
 }
 
-template <class Map>
-void write_difference(std::string_view prefix, const Map& before, const Map& after, std::vector<env::MetaOp>& ops) {
-  for (const auto& [id, object] : after) {
+void write_tables(const SharedMap<Table>& before, const SharedMap<Table>& after, std::vector<env::MetaOp>& ops) {
+  for (const auto& [id, table] : after) {
     const auto old = before.find(id);
-    if (old == before.end() || !shared_or_equal(old->second, object)) ops.push_back(put(object_key(prefix, id), codec::encode(object)));
+    if (old == before.end() || !shared_or_equal(old->second, table)) ops.push_back(put(object_key(table_prefix, id), codec::encode(table)));
   }
-  for (const auto& [id, object] : before)
-    if (!after.contains(id)) ops.push_back(erase(object_key(prefix, id)));
+  for (const auto& [id, table] : before)
+    if (!after.contains(id)) ops.push_back(erase(object_key(table_prefix, id)));
 }
 
-void write_objects(const AllObjects& before, const AllObjects& after, std::vector<env::MetaOp>& ops) {
-  std::vector<SchemaObject> changed;
+/// `Entry` is the stored form of the objects in these maps, which have records.
+template <class Entry, class Map>
+void write_records(std::string_view prefix, const Map& before, const Map& after, std::vector<env::MetaOp>& ops) {
+  std::vector<Entry> changed;
   for (const auto& [id, object] : after)
-    if (const auto old = before.find(id); old == before.end() || old->second != object) changed.push_back(object);
+    if (const auto old = before.find(id); old == before.end() || old->second != object) changed.push_back(Entry{object});
   omit_records_if_large(changed);
-  for (const SchemaObject& object : changed) ops.push_back(put(object_key(view_prefix, object.id), codec::encode(object)));
+  for (const Entry& entry : changed) ops.push_back(put(object_key(prefix, entry.id), codec::encode(entry)));
   for (const auto& [id, object] : before)
-    if (!after.contains(id)) ops.push_back(erase(object_key(view_prefix, id)));
+    if (!after.contains(id)) ops.push_back(erase(object_key(prefix, id)));
 }
 
 Bytes migration_key(const OpenMigration& open) { return Bytes{migration_prefix} + open.name; }
@@ -140,7 +149,7 @@ Result<void> write_policies(const Schema& before, const Schema& after, std::vect
   for (const auto& [id, policy] : after.policies)
     if (!after.has_relation(policy.table)) return fail(Code::internal, policy.trigger + " has lost its table");
   for (const Policy* const policy : reprinted_policies(before, after))
-    ops.push_back(put(object_key(trigger_prefix, policy->id), codec::encode(TriggerRecord{as_trigger(*policy, after), *policy})));
+    ops.push_back(put(object_key(trigger_prefix, policy->id), codec::encode(TriggerEntry{as_trigger(*policy, after), *policy})));
   for (const auto& [id, policy] : before.policies)
     if (!after.policies.contains(id) && !after.triggers.contains(id)) ops.push_back(erase(object_key(trigger_prefix, id)));
   return {};
@@ -295,9 +304,9 @@ Result<Revision> SchemaStore::save(const StoredSchema& before, const Schema& aft
   std::ranges::move(*places, std::back_inserter(ops));
   const bool splits = saves_split_access(before, after);
   ops.push_back(put(version_key, codec::encode(SchemaHead{after.version, after.next_id, {}, level_of(after, splits)})));
-  write_difference(table_prefix, before.schema.tables, after.tables, ops);
-  write_objects(before.schema.objects(), after.objects(), ops);
-  write_difference(trigger_prefix, before.schema.triggers, after.triggers, ops);
+  write_tables(before.schema.tables, after.tables, ops);
+  write_records<SchemaObject>(view_prefix, before.schema.objects(), after.objects(), ops);
+  write_records<TriggerEntry>(trigger_prefix, before.schema.triggers, after.triggers, ops);
   if (auto done = write_policies(before.schema, after, ops); !done) return std::unexpected(done.error());
   write_open(before.schema, after, ops);
   std::ranges::move(access_changes({before.schema.access, before.has_split_access}, {after.access, splits}), std::back_inserter(ops));

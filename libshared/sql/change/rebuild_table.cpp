@@ -304,7 +304,7 @@ std::vector<Successor> successors(const Schema& before, const Schema& after) {
   }
   for (const auto& [id, was] : before.triggers) {
     if (after.triggers.contains(id)) continue;
-    for (const Trigger* const is : after.triggers_of(was.table))
+    for (const Trigger* const is : after.triggers_and_rules_of(was.table))
       if (is->name == was.name) all.push_back({.of = id, .id = is->id});
   }
   for (const auto& [id, was] : before.policies) {

@@ -53,10 +53,20 @@ Result<void> put_record(Policy policy, Schema& schema) {
   return {};
 }
 
+Result<void> put_record(Trigger trigger, Schema& schema) {
+  const auto was = schema.triggers.find(trigger.id);
+  if (was == schema.triggers.end() || was->second.name != trigger.name)
+    return fail(Code::conflict, "trigger " + trigger.name + " has changed", "restart the transaction");
+  trigger.identity.schema.clear();  // it follows the table
+  put_trigger(schema, std::move(trigger));
+  return {};
+}
+
 /// Sets definitions and names, and adds the ids of the tables that change to `tables`.
 Result<void> put_restatement(const Restatement& one, Schema& schema, std::set<uint64_t>& tables) {
   if (const auto* const object = std::get_if<SchemaObject>(&one.record)) return put_record(*object, schema);
   if (const auto* const policy = std::get_if<Policy>(&one.record)) return put_record(*policy, schema);
+  if (const auto* const trigger = std::get_if<Trigger>(&one.record)) return put_record(*trigger, schema);
   const ParsedStatement s = parse_statement(one.sql);
   if (s.head.object.empty() || !is_blank(s.text.substr(s.tail)))
     return fail(SqlState::syntax_error, "this is no definition: " + one.sql);

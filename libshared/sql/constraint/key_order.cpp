@@ -12,7 +12,7 @@ namespace {
 
 /// Its triggers name one of these tables, or a view, behind which any may be.
 bool triggers_look_at(const Schema& schema, const Table& table, const std::set<const Table*>& others) {
-  return std::ranges::any_of(schema.triggers_of(table.name), [&](const Trigger* trigger) {
+  return std::ranges::any_of(schema.triggers_and_rules_of(table.name), [&](const Trigger* trigger) {
     return may_use_relation(parse_statement(trigger->sql), [&](const std::string& name) {
       return others.contains(schema.find_table(name)) || schema.find_view(name) != nullptr;
     });
@@ -41,7 +41,8 @@ std::map<uint64_t, bool> parents_that_show(const Schema& schema, const std::vect
       for (const Table* const child : at->second)
         if (reached.insert(child).second) next.push_back(child);
     }
-    const bool has_triggers = std::ranges::any_of(reached, [&](const Table* child) { return schema.has_triggers(child->name); });
+    const bool has_triggers =
+        std::ranges::any_of(reached, [&](const Table* child) { return schema.has_triggers_or_rules(child->name); });
     if (reached.contains(parent) || has_triggers || triggers_look_at(schema, *parent, reached))
       found.emplace(parent->id, has_triggers);
   }

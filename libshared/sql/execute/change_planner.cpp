@@ -133,7 +133,7 @@ SqlResult<Plan> ChangePlanner::of_view(const ParsedStatement& s, const Head& hea
   const auto is_program = [&](const Trigger* trigger) { return programs_.runs(*trigger); };
   if (auto* const change = plan ? plan->as<ViewChangePlan>() : nullptr;
       change != nullptr && change->programs.each_row && !dml.returning.empty() && options_.statement_snapshots &&
-      std::ranges::all_of(schema_.triggers_of(dml.table), is_program))
+      std::ranges::all_of(schema_.triggers_and_rules_of(dml.table), is_program))
     change->staging.snapshot = Staging::Snapshot::needed;
   return plan;
 }
@@ -263,7 +263,7 @@ SqlResult<Search> ChangePlanner::search_of(const ParsedStatement& s, const Table
 
 Insertion ChangePlanner::insertion_of(const ParsedStatement& s, const Table& table) const {
   const DmlHead& dml = s.head.dml;
-  const bool has_triggers = schema_.has_triggers(table.name);
+  const bool has_triggers = schema_.has_triggers_or_rules(table.name);
   Insertion rows{.one_row = dml.rows.size() == 1,
                  .can_lift = !has_triggers && dml.on_conflict != OnConflict::fail && !descriptor_of(table).fails_on_conflict};
   if (!has_triggers) rows.proposed = columns_set_as_proposed(s, dml, table);
@@ -277,11 +277,11 @@ Insertion ChangePlanner::insertion_of(const ParsedStatement& s, const Table& tab
 /// Adds the ways in which a change can do without the stage, or without having all its rows there.
 void ChangePlanner::add_shortcuts(const ParsedStatement& s, const Table& table, const Replacements& changes, Plan& plan) const {
   auto& change = std::get<TableChangePlan>(plan.body);
-  plan.reuses_snapshot = !plan.calls && !schema_.has_triggers(table.name) && reads_before_it_writes(s, table);
+  plan.reuses_snapshot = !plan.calls && !schema_.has_triggers_or_rules(table.name) && reads_before_it_writes(s, table);
   if (Insertion* const rows = plan.insertion()) {
     const size_t programs = change.programs.triggers ? change.programs.triggers->all.size() : 0;  // they run after all rows (RT3)
     // The rows of a source are inserted by a statement whose privileges are checked, which the executor's own must not be.
-    if (author_ == Author::client && schema_.triggers_of(table.name).size() <= programs)
+    if (author_ == Author::client && schema_.triggers_and_rules_of(table.name).size() <= programs)
       rows->source = source_of(s, table, changes);
     rows->plain = PlainInsert::of(s, table, schema_);
   }

@@ -27,7 +27,7 @@ Result<std::shared_ptr<Plan>> InternalPlans::of_action(const ForeignKeyChecks::C
   auto load = Query::prepare(db_, load_rows(change.child, change.where), true);
   auto main = Query::prepare(db_, within ? verb + where : verb, true);
   if (!load || !main) return std::unexpected((load ? main : load).error());
-  const bool in_pieces = change.set.empty() && !planner_.schema().has_triggers(change.child.name);
+  const bool in_pieces = change.set.empty() && !planner_.schema().has_triggers_or_rules(change.child.name);
   Search search{.load = *std::move(load), .pieces = in_pieces ? Search::Pieces::staged : Search::Pieces::none};
   auto plan = std::make_shared<Plan>(Plan{.kind = change.set.empty() ? StatementKind::erase : StatementKind::update,
                                           .main = *std::move(main),

@@ -16,8 +16,8 @@ std::string_view DomainDescriptor::base_type() const {
 }
 
 ObjectKind ObjectRecord::kind() const {
-  constexpr std::array kinds{ObjectKind::routine, ObjectKind::enumeration, ObjectKind::composite, ObjectKind::range,
-                             ObjectKind::domain};
+  constexpr std::array kinds{ObjectKind::routine, ObjectKind::enumeration, ObjectKind::composite,
+                             ObjectKind::range,   ObjectKind::domain,      ObjectKind::materialized_query};
   static_assert(kinds.size() == std::variant_size_v<Definition>);
   return kinds.at(definition.index());
 }

@@ -1,4 +1,4 @@
-// The fields of a routine or a type, as SchemaObject::record stores them.
+// The fields of a routine, a type or a materialized view's query, as SchemaObject::record stores them.
 #pragma once
 
 #include <cstdint>
@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/field_list.hpp"
+#include "sql/parse/view_record.hpp"
 
 namespace ddb::sql {
 
@@ -62,7 +63,8 @@ struct DomainDescriptor {
 
 struct ObjectRecord {
   /// The order of the alternatives is stored.
-  using Definition = std::variant<RoutineDescriptor, EnumDescriptor, CompositeDescriptor, RangeTypeDescriptor, DomainDescriptor>;
+  using Definition = std::variant<RoutineDescriptor, EnumDescriptor, CompositeDescriptor, RangeTypeDescriptor, DomainDescriptor,
+                                  MaterializedQuery>;
 
   Definition definition;
   std::string comment = {};  // of COMMENT ON

@@ -253,14 +253,30 @@ const Table* Schema::find_table_of_index(std::string_view index_name) const {
   return nullptr;
 }
 
+bool Trigger::operator==(const Trigger& other) const {
+  return fields().apply([&](auto... member) { return ((this->*member == other.*member) && ...); });
+}
+
 std::vector<const Trigger*> Schema::triggers_of(std::string_view table) const {
+  std::vector<const Trigger*> found = triggers_and_rules_of(table);
+  std::erase_if(found, std::mem_fn(&Trigger::is_rule));
+  return found;
+}
+
+std::vector<const Trigger*> Schema::rules_of(std::string_view table) const {
+  std::vector<const Trigger*> found = triggers_and_rules_of(table);
+  std::erase_if(found, std::not_fn(&Trigger::is_rule));
+  return found;
+}
+
+std::vector<const Trigger*> Schema::triggers_and_rules_of(std::string_view table) const {
   std::vector<const Trigger*> found;
   for (const auto& [id, trigger] : triggers)
     if (same_name(trigger.table, table)) found.push_back(&trigger);
   return found;
 }
 
-bool Schema::has_triggers(std::string_view table) const {
+bool Schema::has_triggers_or_rules(std::string_view table) const {
   return std::ranges::any_of(triggers, [&](const auto& entry) { return same_name(entry.second.table, table); });
 }
 

@@ -27,6 +27,7 @@
 #include "sql/parse/decoded.hpp"
 #include "sql/parse/object_record.hpp"
 #include "sql/parse/shared_map.hpp"
+#include "sql/parse/trigger_record.hpp"
 #include "sql/parse/type_orders.hpp"
 
 namespace ddb::sql {
@@ -351,8 +352,8 @@ struct Table {
   }
 };
 
-/// A view, a type, a routine, a schema, an extension or a collation. Types and routines have their fields in `record`;
-/// schema_text/object_descriptor.hpp reads those of the other kinds from `sql`.
+/// A view, a type, a routine, a schema, an extension or a collation. Types, routines and the queries of materialized
+/// views have their fields in `record`; schema_text/object_descriptor.hpp reads those of the other kinds from `sql`.
 struct SchemaObject {
   uint64_t id = 0;
   std::string name;
@@ -374,15 +375,21 @@ struct SchemaObject {
 using View = SchemaObject;
 using ObjectMap = std::map<uint64_t, SchemaObject>;
 
+/// A trigger or a rule. SQLite runs `sql`, or at least keeps it through every ALTER TABLE.
 struct Trigger {
   uint64_t id = 0;
   std::string name;
   std::string table;  // or view
-  std::string sql;
+  std::string sql;    // change it together with the record, by schema_text/trigger_text.hpp
   SqliteVersion oldest_sqlite = 0;
   ObjectIdentity identity{};
+  /// Only the schema's own key of the metadata stores it (catalog/schema_store.cpp). Elsewhere put_trigger() reads it from the text.
+  std::optional<TriggerRecord> record{};
   Decoded<TriggerDescriptor> decoded{};
-  bool operator==(const Trigger&) const = default;
+
+  bool is_rule() const { return identity.kind == ObjectKind::rule; }
+  /// The text implies the record, so a copy without one is equal.
+  bool operator==(const Trigger& other) const;
   static constexpr auto fields() { return FieldList<&Trigger::id, &Trigger::name, &Trigger::table, &Trigger::sql, &Trigger::oldest_sqlite, &Trigger::identity>{}; }
 };
 using TriggerMap = std::map<uint64_t, Trigger>;
@@ -626,9 +633,12 @@ struct Schema {
   bool has_relation(uint64_t id) const { return tables.contains(id) || objects().contains(id); }
   /// Returns the id of the trigger or policy with this stored name; zero: there is none.
   uint64_t trigger_id(std::string_view name) const;
-  /// The triggers and rules of a table or view, in order of creation. A disabled one counts, because a replica's session may run it.
+  /// These are of a table or view, in order of creation. A disabled one counts, because a replica's session may run it.
   std::vector<const Trigger*> triggers_of(std::string_view table) const;
-  bool has_triggers(std::string_view table) const;
+  std::vector<const Trigger*> rules_of(std::string_view table) const;
+  /// All that a change of the table may fire.
+  std::vector<const Trigger*> triggers_and_rules_of(std::string_view table) const;
+  bool has_triggers_or_rules(std::string_view table) const;
   /// The policies and switches of a table or partition, in order of creation.
   std::vector<const Policy*> policies_on(std::string_view table) const;
 };

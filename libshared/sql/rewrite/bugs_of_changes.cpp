@@ -140,7 +140,7 @@ bool assigns_selected_value(const BugSite& at) {
   const SyntaxNode* const rows = change.child(NodeKind::query);
   return rows != nullptr && rows->child(NodeKind::select) != nullptr &&
          at.node.children.back()->unwrapped().is(NodeKind::column) &&
-         !at.schema.triggers_of(at.s.name(change.child(NodeKind::target)->token)).empty();
+         !at.schema.triggers_and_rules_of(at.s.name(change.child(NodeKind::target)->token)).empty();
 }
 
 void copy_value(const BugSite& at, Replacements& changes) { wrap_in<"(SELECT _1)">(*at.node.children.back(), changes); }

@@ -467,13 +467,13 @@ Result<void> read_plain(sqlite3* db, std::string_view type, const Map& before, c
     object.oldest_sqlite = old[i] != nullptr && old[i]->sql == object.sql ? old[i]->oldest_sqlite : oldest_sqlite_for(object.sql);
     if (reserved(object.name)) return fail(SqlState::reserved_name, "object name reserved for internal use: " + object.name);
     if (old[i] != nullptr && old[i]->name == object.name) object.identity = old[i]->identity;
+    if (old[i] != nullptr && old[i]->sql == object.sql) object.record = old[i]->record;
     if constexpr (requires { object.table; }) {
       if (old[i] != nullptr && old[i]->table != object.table) object.identity.schema.clear();
       const auto policy = earlier.policies.find(object.id);
       const bool is_same_policy = policy != earlier.policies.end() && old[i] != nullptr && old[i]->sql == object.sql;
       put_trigger(after, std::move(object), is_same_policy ? &policy->second : nullptr);
     } else {
-      if (old[i] != nullptr && old[i]->sql == object.sql) object.record = old[i]->record;
       after.put(std::move(object));
     }
   }

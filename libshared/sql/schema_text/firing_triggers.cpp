@@ -24,7 +24,7 @@ bool may_read_rows(const Trigger& trigger, const Schema& schema) {
     const Head step = parse_head(s, span);
     if (step.kind != StatementKind::insert) return step.kind != StatementKind::select;
     const Table* const target = schema.find_table(step.dml.table);
-    return target == nullptr || target->text || schema.has_triggers(target->name);
+    return target == nullptr || target->text || schema.has_triggers_or_rules(target->name);
   };
   return !sources_of(s).empty() || calls_routine(trigger.sql) || std::ranges::any_of(parse_trigger(s).body, step_reads);
 }
@@ -36,7 +36,7 @@ bool allows_snapshot(const Schema& schema, const Table& table, RowEvents events,
   const auto needs_present = [&](const Trigger* trigger) {
     return !is_program(*trigger) && is_fired_by(*trigger, events) && may_read_rows(*trigger, schema);
   };
-  return !table.text && std::ranges::none_of(schema.triggers_of(table.name), needs_present);
+  return !table.text && std::ranges::none_of(schema.triggers_and_rules_of(table.name), needs_present);
 }
 
 }  // namespace ddb::sql

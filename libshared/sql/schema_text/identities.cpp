@@ -44,7 +44,7 @@ class Identifier {
   void run(const ObjectMap& namespaces_before) {
     DDB_ASSERT(!schema_.names.known);  // a sealed schema does not change
     file_by_kind();
-    for (ObjectMap* const objects : {&schema_.types, &schema_.routines})
+    for (ObjectMap* const objects : {&schema_.views, &schema_.types, &schema_.routines})
       for (auto& [id, object] : *objects) read_record(object);
     for (const auto& [id, space] : namespaces_before)
       if (!schema_.namespaces.contains(id) || schema_.namespaces.at(id).name != space.name)

@@ -24,7 +24,7 @@ std::optional<ViewText> find_view(std::span<const std::string> temporary, const 
   for (const std::string& create : temporary)
     if (const Head head = parse_statement(create).head;
         head.tag == "CREATE VIEW" && !head.object.empty() && same_name(head.object.back(), name))
-      return ViewText::decode(create);
+      return view_in(create);
   return std::nullopt;
 }
 

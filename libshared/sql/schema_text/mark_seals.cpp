@@ -8,7 +8,7 @@
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/marks.hpp"
 #include "sql/schema_text/policy_lookalike.hpp"
-#include "sql/schema_text/trigger_descriptor.hpp"
+#include "sql/schema_text/trigger_text.hpp"
 
 namespace ddb::sql {
 
@@ -26,7 +26,7 @@ struct CommentGap {
 size_t offset_within(std::string_view whole, std::string_view part) { return static_cast<size_t>(part.data() - whole.data()); }
 
 std::vector<CommentGap> gaps_with_comments(const ParsedStatement& s) {
-  const bool calls_function = s.head.tag == "CREATE TRIGGER" && TriggerDescriptor::decode(s.text).function.has_value();
+  const bool calls_function = s.head.tag == "CREATE TRIGGER" && trigger_record_in(s).function.has_value();
   std::vector<CommentGap> gaps;
   size_t begin = 0, i = 0;
   for (const Token& token : tokenize(s.text)) {  // unlike s.tokens, it has the gap behind the last one

@@ -43,26 +43,26 @@ std::optional<ObjectDescriptor> decode_partition(const ParsedStatement& query) {
 
 /// nullopt: it is an ordinary view, or does not fit the kind.
 std::optional<ObjectDescriptor> decode_as(ObjectKind kind, std::string_view name, const ViewText& view) {
-  const auto before = [&](std::string_view suffix) {
-    return std::string{name.substr(0, name.ends_with(suffix) ? name.size() - suffix.size() : 0)};
-  };
   switch (kind) {
     case ObjectKind::collation: return decode_collation(name, parse_statement(view.sql));
     case ObjectKind::extension: return decode_extension(name, parse_statement(view.sql));
     case ObjectKind::partition: return decode_partition(parse_statement(view.sql));
     case ObjectKind::schema:
-      if (std::string space = before("."); !space.empty()) return ObjectDescriptor{NamespaceDescriptor{std::move(space)}};
-      return std::nullopt;
-    case ObjectKind::materialized_query:
-      if (std::string table = before(materialized_query_suffix); !table.empty())
-        return ObjectDescriptor{MaterializedQuery{std::move(table), view}};
-      return std::nullopt;
+      if (name.size() < 2 || !name.ends_with('.')) return std::nullopt;
+      return ObjectDescriptor{NamespaceDescriptor{std::string{name.substr(0, name.size() - 1)}}};
     case ObjectKind::module_table:
       if (auto table = decode_stand_in(parse_statement(view.sql)); table && table->name == name)
         return ObjectDescriptor{*std::move(table)};
       return std::nullopt;
     default: return std::nullopt;
   }
+}
+
+ObjectDescriptor described_record(const ObjectRecord& record, std::string_view create) {
+  const auto* const query = std::get_if<MaterializedQuery>(&record.definition);
+  if (query == nullptr) return {Recorded{}, record.kind(), record.comment};
+  const ParsedStatement s = parse_statement(create);
+  return {*query, record.kind(), record.comment, ExpressionUses::decode(s, token_before_query(s) + 1)};
 }
 
 }  // namespace
@@ -92,10 +92,10 @@ std::string CollationDescriptor::encode(std::string_view name) const {
 
 ObjectDescriptor ObjectDescriptor::decode(std::string_view name, std::string_view create, ObjectKind kind) {
   const ParsedStatement s = parse_statement(create);
-  ViewText view = ViewText::decode(create);
+  ViewText view = view_in(create);
   if (kind == ObjectKind::unstated) kind = stated_kind(s);
   if (kind == ObjectKind::unstated) kind = implied_kind(create, view);
-  if (record_in(name, create, kind)) return {Recorded{}, kind};
+  if (const auto record = record_in(name, create, kind)) return described_record(*record, create);
   auto other = decode_as(kind, name, view);
   if (other) other->kind = kind;
   ObjectDescriptor out = other ? *std::move(other) : ObjectDescriptor{std::move(view)};
@@ -118,7 +118,7 @@ std::string with_object_comment(std::string_view create, std::string_view commen
 
 const ObjectDescriptor& descriptor_of(const SchemaObject& object) {
   return object.decoded.of(object.sql, [&] {
-    return object.record ? ObjectDescriptor{Recorded{}, object.record->kind()}
+    return object.record ? described_record(*object.record, object.sql)
                          : ObjectDescriptor::decode(object.name, object.sql, object.kind());
   });
 }
@@ -143,6 +143,11 @@ const ViewText& query_of(const View& view) {
   if (const auto* const materialized = object_as<MaterializedQuery>(view)) return materialized->text;
   const auto* const text = object_as<ViewText>(view);
   return text == nullptr ? none : *text;
+}
+
+ViewText as_view(const SchemaObject& object) {
+  const ViewText& query = query_of(object);
+  return query.sql.empty() ? view_in(object.sql) : query;
 }
 
 }  // namespace ddb::sql

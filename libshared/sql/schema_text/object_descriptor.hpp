@@ -18,12 +18,6 @@
 
 namespace ddb::sql {
 
-/// The query of a materialized view. Its name is that of the table with the rows, and `materialized_query_suffix`.
-struct MaterializedQuery {
-  std::string table;
-  ViewText text;
-};
-
 /// Some rows of a partitioned table (partition_text.hpp).
 struct PartitionDescriptor {
   std::string root;       // the table that stores them
@@ -97,7 +91,7 @@ std::string as_ordinary_view(std::string_view create);
 /// The CREATE VIEW of an object without a record, with another comment, or with none if that is empty. No encode() writes one.
 std::string with_object_comment(std::string_view create, std::string_view comment);
 
-/// Valid until the object changes or ends, as are the results below. It tells nothing about an object with a record.
+/// Valid until the object changes or ends, as are the results below. Of a routine or a type it tells only the kind and the comment.
 const ObjectDescriptor& descriptor_of(const SchemaObject& object);
 /// Returns the text of COMMENT ON, for an object of any kind; empty: it has none.
 const std::string& comment_of(const SchemaObject& object);
@@ -105,15 +99,17 @@ const std::string& comment_of(const SchemaObject& object);
 /// nullptr: it is of another kind.
 template <class Descriptor>
 const Descriptor* object_as(const SchemaObject& object) {
-  if constexpr (std::is_constructible_v<ObjectRecord::Definition, Descriptor>)
-    return object.record ? std::get_if<Descriptor>(&object.record->definition) : nullptr;
-  else return std::get_if<Descriptor>(&descriptor_of(object).object);
+  if constexpr (std::is_constructible_v<decltype(ObjectDescriptor::object), Descriptor>)
+    return std::get_if<Descriptor>(&descriptor_of(object).object);
+  else return object.record ? std::get_if<Descriptor>(&object.record->definition) : nullptr;
 }
 inline bool is_routine(const SchemaObject& object) { return object.kind() == ObjectKind::routine; }
 /// Whether it is a routine that runs with its owner's rights.
 bool runs_as_owner(const SchemaObject& object);
 /// Of an ordinary or a materialized view; empty for other objects.
 const ViewText& query_of(const View& view);
+/// Returns an object of any kind as the view that SQLite knows.
+ViewText as_view(const SchemaObject& object);
 
 /// The locale of the database; nullptr: it has none, and sorts texts by their bytes.
 const CollationDescriptor* default_collation(const Schema& schema);

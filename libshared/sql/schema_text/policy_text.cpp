@@ -10,6 +10,7 @@
 #include "base/assert.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/schema_text/partition_tree.hpp"
+#include "sql/schema_text/trigger_text.hpp"
 
 namespace ddb::sql {
 
@@ -135,13 +136,14 @@ void put_trigger(Schema& schema, Trigger trigger, const Policy* printed_from) {
   const uint64_t id = trigger.id;
   const bool has_fields = printed_from != nullptr && printed_from->id == id && schema.has_relation(printed_from->table) &&
                           same_name(schema.relation_name(printed_from->table), trigger.table);
-  std::optional<Policy> policy = has_fields ? std::optional{*printed_from} : policy_in(trigger);
+  std::optional<Policy> policy = has_fields ? std::optional{*printed_from} : (trigger.record ? std::nullopt : policy_in(trigger));
   if (policy && !has_fields) policy->table = schema.relation_id(trigger.table);
   if (policy && policy->table != 0) {
     schema.triggers.erase(id);
     schema.policies.insert_or_assign(id, *std::move(policy));
   } else {
     schema.policies.erase(id);
+    if (!policy) read_record(trigger);  // else it becomes a policy once its table is there
     schema.triggers.insert_or_assign(id, std::move(trigger));
   }
 }

@@ -36,7 +36,7 @@ std::vector<const Policy*> reprinted_policies(const Schema& before, const Schema
 /// Reads the text of a trigger. The result has no table yet; nullopt: it is an ordinary trigger.
 std::optional<Policy> policy_in(const Trigger& trigger);
 /// Adds a trigger, or the policy that it stands for, in place of either with its id. The table of a policy must be there already: without
-/// one it remains a trigger, which SQLite then refuses. The text is not read if `printed_from` has the fields.
+/// one it remains a trigger, which SQLite then refuses. The text is not read if `printed_from` or the trigger's record has the fields.
 void put_trigger(Schema& schema, Trigger trigger, const Policy* printed_from = nullptr);
 /// Prints the policies of the tables and partitions with these ids, before a change replaces or erases those.
 std::vector<Trigger> printed_policies_of(const Schema& schema, std::span<const uint64_t> relations);

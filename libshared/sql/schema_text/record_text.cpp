@@ -10,6 +10,8 @@
 #include "sql/schema_text/comments.hpp"
 #include "sql/schema_text/kind_text.hpp"
 #include "sql/schema_text/marks.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/view_text.hpp"
 
 namespace ddb::sql {
 
@@ -18,8 +20,6 @@ namespace {
 using RecordDefinition = ObjectRecord::Definition;
 
 constexpr std::string_view no_labels = "SELECT NULL WHERE 0", no_attributes = "SELECT NULL, NULL WHERE 0";
-/// A record takes about as many bytes as its text.
-constexpr size_t doubled_bytes_max = 256 << 10;
 
 void append_values_row(std::string& values, const std::string& row) {
   values += (values.empty() ? "VALUES (" : ", (") + row + ")";
@@ -44,6 +44,20 @@ std::string standing_query(const CompositeDescriptor& type) {
 std::string standing_query(const RangeTypeDescriptor& type) { return fmt::format("SELECT {}", type.element); }
 
 std::string standing_query(const DomainDescriptor& domain) { return "SELECT " + quote_text(domain.source); }
+
+std::string printed_definition(std::string_view name, const ObjectRecord& record, const auto& definition) {
+  return KindView{name, record.kind(), standing_query(definition), record.comment}.text();
+}
+
+std::string printed_definition(std::string_view, const ObjectRecord& record, const MaterializedQuery& query) {
+  return with_object_comment(printed_view(query.text), record.comment);
+}
+
+std::optional<RecordDefinition> materialized_query_in(std::string_view name, std::string_view create) {
+  if (!name.ends_with(materialized_query_suffix) || name == materialized_query_suffix) return std::nullopt;
+  name.remove_suffix(materialized_query_suffix.size());
+  return MaterializedQuery{std::string{name}, view_in(create)};
+}
 
 std::optional<RecordDefinition> routine_in(std::string_view name, const ParsedStatement& query) {
   auto source = name.ends_with(')') ? selected_text(query) : std::nullopt;
@@ -95,8 +109,7 @@ std::optional<RecordDefinition> definition_in(std::string_view name, const Parse
 }  // namespace
 
 std::string printed_record(std::string_view name, const ObjectRecord& record) {
-  const std::string query = std::visit([](const auto& one) { return standing_query(one); }, record.definition);
-  return KindView{name, record.kind(), query, record.comment}.text();
+  return std::visit([&](const auto& one) { return printed_definition(name, record, one); }, record.definition);
 }
 
 SchemaObject record_object(uint64_t id, std::string name, ObjectRecord record) {
@@ -113,25 +126,27 @@ SchemaObject with_definition(SchemaObject object, ObjectRecord::Definition defin
   return object;
 }
 
+SchemaObject with_comment(SchemaObject object, std::string comment) {
+  DDB_ASSERT(object.record.has_value());
+  object.record->comment = std::move(comment);
+  object.sql = printed_record(object.name, *object.record);
+  return object;
+}
+
 std::optional<ObjectRecord> record_in(std::string_view name, std::string_view create, ObjectKind kind) {
-  if (kind != ObjectKind::routine && !is_type_kind(kind)) return std::nullopt;
+  const bool is_query = kind == ObjectKind::materialized_query;
+  if (!is_query && kind != ObjectKind::routine && !is_type_kind(kind)) return std::nullopt;
   const ParsedStatement s = parse_statement(create);
   const size_t before = token_before_query(s), first = before + 2;
   if (s.head.object.empty() || first >= s.tokens.size()) return std::nullopt;
-  auto definition = definition_in(name, parse_statement(s.cut({first, s.tokens.size()})), kind);
+  auto definition = is_query ? materialized_query_in(name, create)
+                             : definition_in(name, parse_statement(s.cut({first, s.tokens.size()})), kind);
   if (!definition) return std::nullopt;
   return ObjectRecord{*std::move(definition), comment_behind(s, before)};
 }
 
 void read_record(SchemaObject& object) {
   if (!object.record) object.record = record_in(object.name, object.sql, object.kind());
-}
-
-void omit_records_if_large(std::span<SchemaObject> objects) {
-  size_t bytes = 0;
-  for (const SchemaObject& object : objects) bytes += object.record ? object.sql.size() : 0;
-  if (bytes <= doubled_bytes_max) return;
-  for (SchemaObject& object : objects) object.record.reset();
 }
 
 }  // namespace ddb::sql

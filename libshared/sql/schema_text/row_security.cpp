@@ -16,7 +16,7 @@ std::vector<Policy> policies_of(const Schema& schema, std::string_view table) {
 
 bool has_same_triggers_and_policies(const Schema& a, const Schema& b, std::string_view table) {
   const auto same = [](const auto* one, const auto* other) { return *one == *other; };
-  return std::ranges::equal(a.triggers_of(table), b.triggers_of(table), same) &&
+  return std::ranges::equal(a.triggers_and_rules_of(table), b.triggers_and_rules_of(table), same) &&
          std::ranges::equal(a.policies_on(table), b.policies_on(table), same);
 }
 

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <array>
 #include <charconv>
 #include <map>
 
@@ -84,8 +82,6 @@ void follow_anchors(const ParsedStatement& create, size_t first, std::vector<Ref
     if (const auto found = renamed.find(one.object); found != renamed.end()) one.object = found->second;
 }
 
-constexpr std::array<std::string_view, 3> check_option_words{"", "local", "cascaded"};
-
 /// Returns a space and the mark, or nothing.
 std::string view_options_mark(const ViewOptions& options) {
   if (options == ViewOptions{}) return {};
@@ -107,26 +103,13 @@ ViewOptions view_options_in(std::string_view gap) {
 
 }  // namespace
 
-std::string_view ViewOptions::check_word() const { return check_option_words.at(static_cast<size_t>(check)); }
-
-ViewOptions::Check ViewOptions::check_named(std::string_view word) {
-  const auto* const found = std::ranges::find(check_option_words, word);
-  return found == check_option_words.end() ? Check::none : static_cast<Check>(found - check_option_words.begin());
-}
-
 std::string with_view_options(std::string_view create, const ViewOptions& options) {
   const ParsedStatement s = parse_statement(create);
   const size_t as = find_word(s, s.all(), "AS");
   return with_mark_behind(s, as, view_options_begin, "").insert(s.tokens.at(as).end(), view_options_mark(options));
 }
 
-std::vector<std::string> ViewText::column_names() const {
-  std::vector<std::string> out = columns;
-  for (size_t i = out.size(); i < results.size(); ++i) out.push_back(results[i].name);
-  return out;
-}
-
-ViewText ViewText::decode(std::string_view create) {
+ViewText view_in(std::string_view create) {
   const ParsedStatement s = parse_statement(create);
   const size_t as = find_word(s, {0, s.tokens.size()}, "AS");
   if (as + 1 >= s.tokens.size() || s.head.object.empty()) return {};
@@ -144,19 +127,20 @@ ViewText ViewText::decode(std::string_view create) {
   return out;
 }
 
-std::string ViewText::encode() const {
+std::string printed_view(const ViewText& view) {
   std::string list;
-  for (const std::string& column : columns) list += (list.empty() ? " (" : ", ") + quote_name(column);
-  return fmt::format("CREATE VIEW {}{}{} AS{} {}", quote_name(name), list, list.empty() ? "" : ")", view_options_mark(options),
-                     body());
+  for (const std::string& column : view.columns) list += (list.empty() ? " (" : ", ") + quote_name(column);
+  return fmt::format("CREATE VIEW {}{}{} AS{} {}", quote_name(view.name), list, list.empty() ? "" : ")",
+                     view_options_mark(view.options), printed_body(view));
 }
 
-std::string ViewText::body() const {
-  if (!is_bound() && (query.source.empty() || query.source == sql)) return sql;
-  std::string out = fmt::format("{}{}{} {}", view_source_begin, escaped_for_mark(query.source), mark_end, sql);
-  if (!is_bound()) return out;
-  std::string binding = std::to_string(parse_statement(sql).tokens.size());
-  for (const Result& one : results)
+std::string printed_body(const ViewText& view) {
+  const BoundText& query = view.query;
+  if (!view.is_bound() && (query.source.empty() || query.source == view.sql)) return view.sql;
+  std::string out = fmt::format("{}{}{} {}", view_source_begin, escaped_for_mark(query.source), mark_end, view.sql);
+  if (!view.is_bound()) return out;
+  std::string binding = std::to_string(parse_statement(view.sql).tokens.size());
+  for (const ViewText::Result& one : view.results)
     binding += fmt::format(" r {} {} {} {:d},", quote_text(one.name), one.type, one.modifier, one.exact);
   for (const Reference& one : query.references) {
     binding += fmt::format(" {} {} {} {} {}", static_cast<char>(one.kind), quote_text(one.object), quote_text(one.part),

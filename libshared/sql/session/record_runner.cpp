@@ -33,6 +33,8 @@ SqlResult<void> RecordRunner::restate(std::span<const Restatement> restatements)
       audit("ALTER VIEW", object->name, {});
     } else if (const auto* const policy = std::get_if<Policy>(&one.record)) {
       audit("ALTER TRIGGER", policy->trigger, {});
+    } else if (const auto* const trigger = std::get_if<Trigger>(&one.record)) {
+      audit("ALTER TRIGGER", trigger->name, {});
     } else {
       const ParsedStatement s = parse_statement(one.sql);
       audit("ALTER" + s.head.tag.substr(s.head.tag.find(' ')), s.head.object.back(), {});

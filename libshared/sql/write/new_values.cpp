@@ -260,7 +260,7 @@ class ValueSetter {
 SqlResult<StatementPtr> with_new_values(const ParsedStatement& s, const Head& head, const Table& table, const Schema& schema,
                                         const ProgramTriggers& programs, sqlite3* db) {
   const bool inserts = head.kind == StatementKind::insert;
-  std::vector<const Trigger*> triggers = schema.triggers_of(table.name);
+  std::vector<const Trigger*> triggers = schema.triggers_and_rules_of(table.name);
   std::erase_if(triggers, [&](const Trigger* one) {
     return !descriptor_of(*one).uses.functions.contains(std::string{internal::new_values_function}) || programs.runs(*one);
   });
@@ -281,7 +281,7 @@ SqlResult<StatementPtr> with_new_values(const ParsedStatement& s, const Head& he
 
 bool is_set_by_trigger(const Schema& schema, const Table& table, const Column& column) {
   const bool is_key = std::ranges::count(table.primary_key, column.id, &KeyColumn::column) > 0;
-  for (const Trigger* const trigger : schema.triggers_of(table.name)) {
+  for (const Trigger* const trigger : schema.triggers_and_rules_of(table.name)) {
     const StatementPtr s = parse_owned(trigger->sql);
     const TriggerHead head = parse_trigger(*s);
     if (!head.is_before || head.event != StatementKind::update) continue;

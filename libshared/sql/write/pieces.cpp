@@ -77,7 +77,8 @@ bool goes_in_pieces(const ParsedStatement& s, const Head& head, const ChangedTab
   const Table& table = changed.table;
   if (table.text && table.text->content != Content::own)
     return false;  // later pieces are read by their keys, and have no documents
-  const bool alone = !changed.schema.has_triggers(table.name) && d.from.empty() && d.order_limit.empty() && d.with.empty();
+  const bool alone =
+      !changed.schema.has_triggers_or_rules(table.name) && d.from.empty() && d.order_limit.empty() && d.with.empty();
   if (!alone || needs_claims(d, table) || tells_time(s) || changed.is_read_in(s, s.all())) return false;
   return head.kind == StatementKind::erase || (head.kind == StatementKind::update && !sets_key(s, d.set, table));
 }
@@ -89,8 +90,8 @@ RowByRowForm row_by_row_form(const ParsedStatement& s, const Head& head, const C
   if (table.text || d.on_conflict == OnConflict::fail || d.on_conflict == OnConflict::rollback) return none;
   // SQLite computes these parts between the rows, so their queries may see what was changed so far, or only run once.
   const auto sees_changes = [&](TokenSpan part) {
-    return has_query(s, part) &&
-           (changed.schema.has_triggers(changed.table.name) || changed.is_read_in(s, part) || changed.is_read_in(s, d.with));
+    return has_query(s, part) && (changed.schema.has_triggers_or_rules(changed.table.name) || changed.is_read_in(s, part) ||
+                                  changed.is_read_in(s, d.with));
   };
   if (sees_changes(d.returning) || sees_changes(d.upsert)) return none;
   if (head.kind == StatementKind::insert)
@@ -106,7 +107,7 @@ bool may_see_own_rows(const ParsedStatement& s, const Head& head, const ChangedT
   const auto sees_them = [&](TokenSpan part) {
     return has_query(s, part) && (changed.is_read_in(s, part) || changed.is_read_in(s, d.with));
   };
-  if (changed.schema.has_triggers(changed.table.name) && (has_query(s, d.returning) || has_query(s, d.upsert)))
+  if (changed.schema.has_triggers_or_rules(changed.table.name) && (has_query(s, d.returning) || has_query(s, d.upsert)))
     return true;  // theirs, too
   // SQLite computes the rows of INSERT ... SELECT, and the new values of UPDATE ... FROM, before it writes one.
   return sees_them(d.upsert) || sees_them(d.returning) || (d.from.empty() && (sees_them(d.where) || sees_them(d.set)));

@@ -14,7 +14,7 @@ bool has_plain_stage(const Table& table, const Schema& schema, bool but_checks) 
   const auto computed = [](const Index& index) { return index.unique && index.has_expressions(); };
   if (table.text || table.strict || !table.other.empty() || schema.beyond != nullptr ||
       (table.has_rowid() && rowid_name(table).empty()) || std::ranges::any_of(table.columns, generated) ||
-      std::ranges::any_of(table.indexes, computed) || schema.has_triggers(table.name))
+      std::ranges::any_of(table.indexes, computed) || schema.has_triggers_or_rules(table.name))
     return false;
   const TableDescriptor& declared = descriptor_of(table);
   return (but_checks || declared.checks.empty()) && !declared.has_conflict_clause;

@@ -71,7 +71,7 @@ std::string claimed_value(const Table& table, const Column& column) {
 /// The trigger to run. A rule asks whether the statement skips it.
 StatementPtr with_rule_guard(const Trigger& trigger) {
   StatementPtr s = parse_owned(runnable_sql(trigger));
-  if (trigger.identity.kind != ObjectKind::rule || s->tree().root() == nullptr) return s;
+  if (!trigger.is_rule() || s->tree().root() == nullptr) return s;
   Replacements changes{*s};
   add_trigger_condition(*s, build::call(unquote(fires_rules_function), {build::text(trigger.table)}), changes);
   return changes.statement();
@@ -187,7 +187,7 @@ Result<void> StageSet::prepare(const std::string& table_or_view, bool claims) {
     if (fresh) {
       if (auto done = create_triggers(name, ready->second); !done) {
         triggers_ready_.erase(ready);  // or the next statement would run without the rest of them
-        for (const Trigger* trigger : schema_->triggers_of(name))
+        for (const Trigger* trigger : schema_->triggers_and_rules_of(name))
           (void)run_with_library(db_, "DROP TRIGGER IF EXISTS main." + quote_name(trigger->name));
         return done;
       }
@@ -199,8 +199,8 @@ Result<void> StageSet::prepare(const std::string& table_or_view, bool claims) {
 }
 
 Result<void> StageSet::create_triggers(const std::string& table_or_view, std::vector<std::string>& writes) {
-  for (const Trigger* trigger : triggers_ ? schema_->triggers_of(table_or_view) : std::vector<const Trigger*>{}) {
-    if (descriptor_of(*trigger).is_around_view || !fires_in(descriptor_of(*trigger).marks.state, false)) continue;
+  for (const Trigger* trigger : triggers_ ? schema_->triggers_and_rules_of(table_or_view) : std::vector<const Trigger*>{}) {
+    if (descriptor_of(*trigger).is_around_view() || !fires_in(descriptor_of(*trigger).marks.state, false)) continue;
     if ((programs_.runs(*trigger) || programs_.has_bodies(table_or_view)) && schema_->find_object(table_or_view) == nullptr)
       continue;
     const StatementPtr marked = with_volatile_marks(db_, *schema_, *with_typed_body(*with_rule_guard(*trigger), *schema_));

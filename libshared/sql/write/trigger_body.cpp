@@ -17,10 +17,8 @@ namespace ddb::sql {
 
 namespace {
 
-bool is_rule(const Trigger& trigger) { return trigger.identity.kind == ObjectKind::rule; }
-
 bool replaces_change(const Trigger& trigger, const ParsedStatement& s, const TriggerHead& head) {
-  return is_rule(trigger) && (head.when.empty() || s.cut(head.when) == temporary_trigger_guard) && !head.is_after;
+  return trigger.is_rule() && (head.when.empty() || s.cut(head.when) == temporary_trigger_guard) && !head.is_after;
 }
 
 /// A parameter that compares as the column does. `converts`: the row has not been written yet, so its values lack their affinities.
@@ -74,7 +72,7 @@ TriggerBody::TriggerBody(const Trigger& trigger, const Schema& schema, const std
   const std::string sql = runnable_sql(trigger);
   const ParsedStatement s = parse_statement(sql);
   const TriggerHead head = parse_trigger(s);
-  is_rule = sql::is_rule(trigger), is_before = !head.is_after, replaces = replaces_change(trigger, s, head);
+  is_rule = trigger.is_rule(), is_before = !head.is_after, replaces = replaces_change(trigger, s, head);
   const Table* const table = schema.find_table(trigger.table);
   if (s.tree().root() == nullptr) {  // SQLite will refuse it, which is better than to skip it
     steps.push_back({.verb = {}, .rest = failing_query("the trigger is nested too deeply"), .fields = {}});
@@ -125,7 +123,7 @@ TriggerBody::TriggerBody(const Trigger& trigger, const Schema& schema, const std
 std::set<std::string> relations_with_bodies(const Schema& schema, const std::set<std::string>& with_programs,
                                             const std::vector<const Trigger*>& bodies) {
   std::set<std::string> out;
-  const auto may_be_one = [](const Trigger* trigger) { return is_rule(*trigger) || calls_routine(trigger->sql); };
+  const auto may_be_one = [](const Trigger* trigger) { return trigger->is_rule() || calls_routine(trigger->sql); };
   if (bodies.empty() || (with_programs.empty() && std::ranges::none_of(bodies, may_be_one))) return out;
   std::multimap<std::string, std::string> writers;  // by what they change: the relations of these triggers
   std::map<std::string, bool> first_rule_is_also;   // by relation
@@ -138,9 +136,9 @@ std::set<std::string> relations_with_bodies(const Schema& schema, const std::set
     const bool shares_view = with_programs.contains(host) && !head.instead_of.empty();
     if (shares_view || effects_of(s, s.all()).calls_volatile_routine || replaces_change(*trigger, s, head)) out.insert(host);
     // SQLite would run the rule of a temporary table for COPY and TRUNCATE too.
-    if (is_rule(*trigger) && host.starts_with(temporary_prefix)) out.insert(host);
+    if (trigger->is_rule() && host.starts_with(temporary_prefix)) out.insert(host);
     // SQLite would skip the ALSO rules for a row that an INSTEAD rule takes.
-    if (is_rule(*trigger) && first_rule_is_also.emplace(host, head.is_after).first->second != head.is_after) out.insert(host);
+    if (trigger->is_rule() && first_rule_is_also.emplace(host, head.is_after).first->second != head.is_after) out.insert(host);
   }
   std::multimap<std::string, std::string> parents;  // by the child that their changes act on
   for (const ForeignKey& key : foreign_keys(schema))

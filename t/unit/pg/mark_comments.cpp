@@ -12,6 +12,7 @@
 #include "sql/parse/statement.hpp"
 #include "sql/schema_text/mark_seals.hpp"
 #include "sql/schema_text/schema_rows.hpp"
+#include "sql/schema_text/trigger_text.hpp"
 #include "unit/pg/recorded.hpp"
 #include "unit/pg/talk.hpp"
 

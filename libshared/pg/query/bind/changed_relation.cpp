@@ -35,8 +35,8 @@ struct UpdatableView {
 std::string_view event_of(Change::Verb verb) { return std::array{"INSERT", "UPDATE", "DELETE"}.at(static_cast<size_t>(verb)); }
 
 bool has_trigger_for(const sql::View& view, Change::Verb verb, const sql::Schema& schema) {
-  return std::ranges::any_of(schema.triggers_of(view.name), [&](const sql::Trigger* one) {
-    return descriptor_of(*one).event == event_of(verb) && !descriptor_of(*one).is_around_view;
+  return std::ranges::any_of(schema.triggers_and_rules_of(view.name), [&](const sql::Trigger* one) {
+    return descriptor_of(*one).event == event_of(verb) && !descriptor_of(*one).is_around_view();
   });
 }
 
@@ -194,11 +194,9 @@ ChangedViews bind_changed_relation(Binder& binder, const Node& relation, Change&
 std::optional<std::vector<bool>> writable_columns(Binder& binder, const sql::View& view, Change::Verb verb,
                                                   bool with_triggers) try {
   const UpdatableView found = updatable_view(binder, view, verb);
-  const auto is_rule = [&](const sql::Trigger* one) {
-    return one->identity.kind == sql::ObjectKind::rule && descriptor_of(*one).event == event_of(verb);
-  };
+  const auto is_for_verb = [&](const sql::Trigger* one) { return descriptor_of(*one).event == event_of(verb); };
   if (found.table->id == 0 && !with_triggers &&
-      std::ranges::none_of(binder.context.schema.triggers_of(found.table->name), is_rule))
+      std::ranges::none_of(binder.context.schema.rules_of(found.table->name), is_for_verb))
     return std::nullopt;
   std::vector<bool> out;
   for (const Column& column : found.rows.columns) out.push_back(column.value.op == Op::column && !column.value.is_hidden());

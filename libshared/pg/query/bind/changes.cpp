@@ -256,7 +256,7 @@ void bind_returning(Binder& binder, const Node& node, Select& select, Scope& sco
 }  // namespace
 
 bool has_trigger_before_insert(const sql::Schema& schema, const sql::Table& table) {
-  return std::ranges::any_of(schema.triggers_of(table.name), [](const sql::Trigger* one) {
+  return std::ranges::any_of(schema.triggers_and_rules_of(table.name), [](const sql::Trigger* one) {
     const sql::TriggerHead head = sql::parse_trigger(sql::parse_statement(one->sql));
     return head.is_before && head.event == sql::StatementKind::insert;
   });

@@ -130,11 +130,9 @@ class MergeBinder {
     const std::string name = binder_.context.stored_name(relation["schemaname"].text(), relation["relname"].text());
     const sql::Table* const found = schema.find_table(name);
     const bool has_view = schema.find_view(name) != nullptr;  // a partition has both
-    const auto is_rule = [](const sql::Trigger* one) { return one->identity.kind == sql::ObjectKind::rule; };
-    if (found == nullptr
-            ? has_view
-            : found->text || schema.temporary_views.contains(found->id) || schema.find_object(name + "$query") != nullptr ||
-                  std::ranges::any_of(schema.triggers_of(name), is_rule))
+    if (found == nullptr ? has_view
+                         : found->text || schema.temporary_views.contains(found->id) ||
+                               schema.find_object(name + "$query") != nullptr || !schema.rules_of(name).empty())
       stop(refuse("0A000", fmt::format("cannot execute MERGE on relation \"{}\"", relation["relname"].text()),
                   "MERGE needs a table without rules.")
                .error());
@@ -173,7 +171,7 @@ class MergeBinder {
 
   /// A trigger for UPDATE OF a column fires for all updated rows if any action assigns it.
   void assign_same_columns() {
-    if (!binder_.context.schema.has_triggers(table().name)) return;
+    if (!binder_.context.schema.has_triggers_or_rules(table().name)) return;
     std::set<std::vector<std::string>> all;
     for (const Change& action : merge_.actions)
       for (const Assignment& one : action.assignments) all.insert(one.columns);

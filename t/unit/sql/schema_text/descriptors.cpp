@@ -10,6 +10,7 @@
 #include "sql/schema_text/record_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
+#include "sql/schema_text/trigger_text.hpp"
 
 namespace ddb::sql {
 
@@ -77,7 +78,7 @@ TEST_CASE("descriptors: each kind of object keeps any names and texts") {
     const ExtensionDescriptor extension{text(), text()};
     REQUIRE(decodes_to(extension, extension.stored_name(), extension.encode()));
     const ViewText view{.name = name, .columns = {text()}, .sql = "SELECT " + quote_text(text())};
-    REQUIRE(decodes_to(view, name, view.encode()));
+    REQUIRE(decodes_to(view, name, printed_view(view)));
   }
 }
 
@@ -133,11 +134,13 @@ TEST_CASE("descriptors: constraints in all of SQLite's forms") {
   CHECK((second.full && second.deferred && second.parent_columns.back() == "y"));
 }
 
+static TriggerRecord record_of(const std::string& create) { return trigger_record_in(parse_statement(create)); }
+
 TEST_CASE("descriptors: triggers") {
   AwkwardTexts text;
   for (int i = 0; i < 100; ++i) {
     const FunctionTrigger function{"CREATE TRIGGER 'x'", {{"NEW", quote_name(text())}, {"old", "b"}}};
-    const auto trigger = TriggerDescriptor::decode("CREATE TRIGGER \"BEGIN /* a */\" AFTER DELETE ON t " + function.encode());
+    const auto trigger = record_of("CREATE TRIGGER \"BEGIN /* a */\" AFTER DELETE ON t " + printed_body(function));
     REQUIRE((trigger.function == function && trigger.event == "DELETE"));
   }
 }
@@ -146,7 +149,7 @@ TEST_CASE("descriptors: a comment in a trigger's body is a function's source onl
   const std::string source = "CREATE TRIGGER a AFTER DELETE ON t FOR EACH ROW EXECUTE FUNCTION f()";
   const auto function_of = [&](const std::string& name) {
     const std::string body = " BEGIN /* " + source + " */ DELETE FROM u; END";
-    return TriggerDescriptor::decode("CREATE TRIGGER " + quote_name(name) + " AFTER DELETE ON t" + body).function;
+    return record_of("CREATE TRIGGER " + quote_name(name) + " AFTER DELETE ON t" + body).function;
   };
   CHECK(!function_of("a"));
   CHECK((function_of("a on t, delete") == FunctionTrigger{source}));

@@ -2,12 +2,17 @@
 
 #include <doctest/doctest.h>
 
+#include <array>
+#include <random>
+
 #include "codec/archive.hpp"
 #include "sql/catalog/schema_store.hpp"
 #include "sql/change/restated_schema.hpp"
 #include "sql/schema/schema_merge.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
+#include "sql/schema_text/trigger_text.hpp"
 #include "unit/sql/database.hpp"
 
 using namespace ddb;
@@ -64,7 +69,8 @@ Result<Schema> with_records(const Schema& schema, const std::vector<SchemaObject
 
 /// A schema in a metadata store.
 struct StoredRecords {
-  explicit StoredRecords(const std::vector<SchemaObject>& objects) : schema{with_records({}, objects).value()} {
+  explicit StoredRecords(const std::vector<SchemaObject>& objects) : StoredRecords{with_records({}, objects).value()} {}
+  explicit StoredRecords(Schema whole) : schema{std::move(whole)} {
     REQUIRE(store.save(store.load().value(), schema, {}).value());
   }
 
@@ -84,6 +90,41 @@ struct StoredRecords {
 
 const Bytes first_object_key = "schema/view/1";
 
+/// What the metadata holds for a trigger.
+struct TriggerWithRecord : Trigger {
+  std::optional<Policy> policy{};
+
+  static constexpr auto fields() {
+    return FieldList<&Trigger::id, &Trigger::name, &Trigger::table, &Trigger::sql, &Trigger::oldest_sqlite, &Trigger::identity,
+                     &TriggerWithRecord::policy, &Trigger::record>{};
+  }
+};
+
+Schema schema_after(const std::vector<std::string>& definitions) {
+  const auto shadow = ShadowCatalog::unloaded({});
+  for (const std::string& one : definitions) REQUIRE(shadow->execute(one));
+  return shadow->schema();
+}
+
+const FunctionTrigger audit_call{"CREATE TRIGGER a AFTER INSERT ON t FOR EACH ROW WHEN (NEW.x > 0) EXECUTE FUNCTION f()",
+                                 {{"NEW", "\"x\""}}};
+const RuleSource kept_rows{"old.x > 0", {"SELECT 2"}};
+const Bytes audit_key = "schema/trigger/2", rule_key = "schema/trigger/3";
+
+Schema with_trigger_and_rule() {
+  return schema_after({"CREATE TABLE t (x)", R"(CREATE TRIGGER "a on t, insert" AFTER INSERT ON t )" + printed_body(audit_call),
+                       with_rule_source(R"(CREATE TRIGGER "rule keep on t" AFTER DELETE ON t BEGIN SELECT 2; END)", kept_rows)});
+}
+
+const ViewText total_query{.name = "total$query",
+                           .query = {"SELECT x FROM t", {{Reference::Kind::object, "t", "", "t", {14}, 3}}},
+                           .results = {{"x", 23}},
+                           .sql = "SELECT x FROM t"};
+
+Schema with_materialized_view() {
+  return schema_after({"CREATE TABLE t (x)", "CREATE TABLE total (x)", printed_view(total_query)});
+}
+
 }  // namespace
 
 TEST_CASE("object records: the text of each release becomes a record, which is printed as 0.5.0 does") {
@@ -102,7 +143,7 @@ TEST_CASE("object records: the text of each release becomes a record, which is p
 TEST_CASE("object records: a new record gives the schema that its text gives, and is stored as fields") {
   for (const WrittenRecord& one : written_records()) {
     CAPTURE(one.name);
-    StoredRecords stored{{record_object(0, one.name, one.record)}};
+    StoredRecords stored{std::vector{record_object(0, one.name, one.record)}};
     const Schema of_text = ShadowCatalog::unloaded({})->execute(one.of_0_5_0).value();
     CHECK(same_objects(stored.schema, of_text));
     CHECK(stored.schema.next_id == of_text.next_id);
@@ -112,7 +153,7 @@ TEST_CASE("object records: a new record gives the schema that its text gives, an
 }
 
 TEST_CASE("object records: release 0.5.0 reads the text, and what it writes replaces the fields") {
-  StoredRecords stored{{record_object(0, "mood", {EnumDescriptor{{"sad"}}})}};
+  StoredRecords stored{std::vector{record_object(0, "mood", {EnumDescriptor{{"sad"}}})}};
   ObjectOf050 old = codec::decode<ObjectOf050>(stored.value(first_object_key)).value();
   CHECK(old.sql == R"(CREATE VIEW "mood" /* kind: enumeration */ (enum_label) AS VALUES ('sad'))");
   old.sql += ", ('ok')";
@@ -123,7 +164,7 @@ TEST_CASE("object records: release 0.5.0 reads the text, and what it writes repl
 }
 
 TEST_CASE("object records: the fields count where there are any, and those of another kind are damage") {
-  StoredRecords stored{{record_object(0, "mood", {EnumDescriptor{{"sad"}}})}};
+  StoredRecords stored{std::vector{record_object(0, "mood", {EnumDescriptor{{"sad"}}})}};
   SchemaObject object = stored.schema.types.at(1);
   object.sql = "CREATE VIEW mood AS SELECT 1";
   stored.write(first_object_key, codec::encode(object));
@@ -160,4 +201,69 @@ TEST_CASE("object records: a transaction can define as many bytes of functions a
   for (const auto& [id, object] : stored.schema.objects()) bytes += stored.value("schema/view/" + std::to_string(id)).size();
   CHECK(bytes < env::meta_txn_bytes_max);
   CHECK(same_objects(stored.loaded(), stored.schema));
+}
+
+TEST_CASE("trigger records: a trigger and a rule are stored as fields, and are listed apart") {
+  StoredRecords stored{with_trigger_and_rule()};
+  const TriggerRecord trigger{.event = "INSERT", .function = audit_call, .relation = "t"};
+  const TriggerRecord rule{.event = "DELETE", .rule = kept_rows, .relation = "t"};
+  CHECK((codec::decode<TriggerWithRecord>(stored.value(audit_key)).value().record == trigger));
+  CHECK((codec::decode<TriggerWithRecord>(stored.value(rule_key)).value().record == rule));
+  const Schema schema = stored.loaded();
+  CHECK(same_objects(schema, stored.schema));
+  CHECK((schema.triggers_of("t") == std::vector{&schema.triggers.at(2)}));
+  CHECK((schema.rules_of("t") == std::vector{&schema.triggers.at(3)}));
+  CHECK(schema.triggers_and_rules_of("t").size() == 2);
+}
+
+TEST_CASE("trigger records: the fields count where there are any, and what release 0.5.0 writes replaces them") {
+  StoredRecords stored{with_trigger_and_rule()};
+  auto entry = codec::decode<TriggerWithRecord>(stored.value(audit_key)).value();
+  entry.sql = placed_trigger(entry.sql, "t", {.state = TriggerState::disabled});
+  stored.write(audit_key, codec::encode(entry));
+  CHECK(descriptor_of(stored.loaded().triggers.at(2)).marks.state == TriggerState::origin);
+  stored.write(audit_key, codec::encode(codec::decode<Trigger>(stored.value(audit_key)).value()));
+  CHECK(stored.loaded().triggers.at(2).record.value().marks.state == TriggerState::disabled);
+  entry.record->marks.states["p"] = TriggerState{9};
+  stored.write(audit_key, codec::encode(entry));
+  CHECK(stored.store.load().error().code == Code::bad_data);
+}
+
+TEST_CASE("trigger records: after any changes of its marks, the text of a trigger says what its record says") {
+  std::mt19937 random{120};
+  const auto state = [&] { return static_cast<TriggerState>(random() % 4); };
+  const auto partition = [&] { return std::array{"", "p", "q */ 'r"}.at(random() % 3); };
+  Schema schema = with_trigger_and_rule();
+  for (int i = 0; i < 200; ++i) {
+    const uint64_t id = 2 + random() % 2;
+    TriggerMarks marks{.state = state(), .partition = partition()};
+    for (size_t count = random() % 3; count > 0; --count) marks.states[std::string{"of "} + partition()] = state();
+    const Trigger trigger = with_marks(schema.triggers.at(id), "t", marks);
+    CAPTURE(trigger.sql);
+    REQUIRE((trigger.record == trigger_record_in(parse_statement(trigger.sql))));
+    schema = restated_schema(schema, std::vector{Restatement::of(trigger)}, schema.next_id).value();
+    for (const auto& [name, wanted] : marks.states) REQUIRE(descriptor_of(schema.triggers.at(id)).marks.state_in(name) == wanted);
+  }
+  StoredRecords stored{schema};
+  CHECK((stored.loaded().triggers.at(2).record == schema.triggers.at(2).record));
+  CHECK((schema.triggers.at(3).record->rule == kept_rows));
+}
+
+TEST_CASE("records follow a rename in SQLite's dialect") {
+  const Schema triggered = ShadowCatalog::open(with_trigger_and_rule()).value()->execute("ALTER TABLE t RENAME x TO y").value();
+  CHECK(unquote(triggered.triggers.at(2).record.value().function.value().columns.at(0).name) == "y");
+  const Schema viewed = ShadowCatalog::open(with_materialized_view()).value()->execute("ALTER TABLE t RENAME TO u").value();
+  CHECK(std::get<MaterializedQuery>(viewed.views.at(3).record.value().definition).text.query.references.at(0).object == "u");
+}
+
+TEST_CASE("object records: the query of a materialized view is stored as fields, also with a comment") {
+  StoredRecords stored{with_materialized_view()};
+  const ObjectRecord record{MaterializedQuery{"total", total_query}};
+  CHECK((codec::decode<SchemaObject>(stored.value("schema/view/3")).value().record == record));
+  CHECK((query_of(stored.loaded().views.at(3)) == total_query));
+  const SchemaObject commented = with_comment(stored.schema.views.at(3), "of */ all");
+  CHECK((record_in(commented.name, commented.sql, commented.kind()) == commented.record));
+  CHECK(descriptor_of(commented).comment == "of */ all");
+  stored.write("schema/view/3", codec::encode(codec::decode<ObjectOf050>(stored.value("schema/view/3")).value()));
+  CHECK((stored.loaded().views.at(3).record == record));
 }

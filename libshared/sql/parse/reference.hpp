@@ -8,6 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "base/field_list.hpp"
+
 namespace ddb::sql {
 
 /// One thing that a definition uses, with all the places that name it.
@@ -29,6 +31,10 @@ struct Reference {
 
   const std::string& name() const { return kind == Kind::object ? object : part; }
   bool operator==(const Reference&) const = default;
+  static constexpr auto fields() {
+    return FieldList<&Reference::kind, &Reference::object, &Reference::part, &Reference::written, &Reference::offsets,
+                     &Reference::anchor>{};
+  }
 };
 
 /// A statement in PostgreSQL's dialect, and all that it uses.
@@ -37,6 +43,7 @@ struct BoundText {
   std::vector<Reference> references = {};
 
   bool operator==(const BoundText&) const = default;
+  static constexpr auto fields() { return FieldList<&BoundText::source, &BoundText::references>{}; }
 };
 
 }  // namespace ddb::sql
