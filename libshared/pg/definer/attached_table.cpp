@@ -63,7 +63,7 @@ void AttachedTable::check_dependents() const {
     if (!own || table_->id >= sql::temporary_ids || (own->each_row && own->has_transitions()))
       stop("0A000", fmt::format(R"(trigger or rule "{}" prevents table "{}" from becoming a partition)", trigger->identity.name,
                                 table_->name));
-    for (const sql::Trigger* const other : schema_.triggers_and_rules_of(ancestors_.front()->name))
+    for (const sql::Trigger* const other : schema_.triggers_of(ancestors_.front()->name))
       if (const auto inherited = trigger_command(*other); inherited && inherited->each_row && inherited->name == own->name)
         stop("42710", fmt::format(R"(trigger "{}" for relation "{}" already exists)", own->name, table_->name));
   }

@@ -295,7 +295,9 @@ void ObjectDefiner::step(const std::string& object, const SetComment& change) {
     return notice(Severity::warning, "01000", "the comment is discarded: " + owned.error().error.message);
   must(owned);
   if (!view->record) return restate_exactly({{view->id, sql::with_object_comment(view->sql, change.text)}});
-  restate_exactly({sql::Restatement::of(with_comment(*view, change.text))});
+  sql::ObjectRecord record = *view->record;
+  record.comment = change.text;
+  restate_exactly({sql::Restatement::of(sql::record_object(view->id, view->name, std::move(record)))});
 }
 
 }  // namespace ddb::pg

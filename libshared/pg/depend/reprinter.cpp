@@ -108,7 +108,8 @@ class Reprinter {
 
   static sql::Restatement restatement_of(const auto& object) { return {object.id, object.sql}; }
   static sql::Restatement restatement_of(const sql::SchemaObject& object) {
-    return object.record ? sql::Restatement::of(object) : sql::Restatement{object.id, object.sql};
+    const bool is_run_by_sqlite = !object.record || object.kind() == sql::ObjectKind::materialized_query;
+    return is_run_by_sqlite ? sql::Restatement{object.id, object.sql} : sql::Restatement::of(object);
   }
 
   template <class Objects>

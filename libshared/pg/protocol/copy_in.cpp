@@ -76,7 +76,7 @@ SqlResult<sql::Table> CopyIn::target_of(const CopyCommand& command, const sql::S
     const auto trigger = trigger_command(*one);
     return trigger && trigger->timing == "INSTEAD OF" && std::ranges::count(trigger->events, "INSERT") > 0;
   };
-  if (std::ranges::none_of(schema.triggers_and_rules_of(command.table), takes_rows))
+  if (std::ranges::none_of(schema.triggers_of(command.table), takes_rows))
     return refuse("42809", "cannot copy to view \"" + command.table + "\"", "give it a trigger INSTEAD OF INSERT");
   const Reading reading = planner_.reading_of(schema);
   return define::caught([&] { return define::shape_of(define::Text{reading}, "TABLE " + bound_name(schema, command.table)); });

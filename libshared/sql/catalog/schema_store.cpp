@@ -66,6 +66,11 @@ bool is_sound(const TriggerRecord& record) {
   return is_state(record.marks.state) && std::ranges::all_of(std::views::values(record.marks.states), is_state);
 }
 
+bool is_sound(const ObjectRecord& record) {
+  const auto* const query = std::get_if<MaterializedQuery>(&record.definition);
+  return query == nullptr || query->text.is_sound();
+}
+
 Result<void> read_trigger(const env::MetaEntry& entry, Schema& schema) {
   const auto stored = codec::decode<TriggerEntry>(entry.value);
   if (!stored) return damaged(entry.key);
@@ -82,6 +87,7 @@ Result<void> read_object(const env::MetaEntry& entry, Schema& schema) {
   if (!object) return damaged(entry.key);
   if constexpr (std::is_same_v<Object, SchemaObject>) {
     if (object->record && object->kind() != ObjectKind::unstated && object->kind() != object->record->kind()) return damaged(entry.key);
+    if (object->record && !is_sound(*object->record)) return damaged(entry.key);
     read_record(*object);
   }
   descriptor_of(*object);  // now, so that all copies of the schema share it
@@ -131,28 +137,46 @@ void write_tables(const SharedMap<Table>& before, const SharedMap<Table>& after,
     if (!after.contains(id)) ops.push_back(erase(object_key(table_prefix, id)));
 }
 
+/// A text implies its record, so a transaction that would be too large with both stores only the texts.
+enum class Form : uint8_t { text_and_fields, text };
+
 /// `Entry` is the stored form of the objects in these maps, which have records.
 template <class Entry, class Map>
-void write_records(std::string_view prefix, const Map& before, const Map& after, std::vector<env::MetaOp>& ops) {
-  std::vector<Entry> changed;
-  for (const auto& [id, object] : after)
-    if (const auto old = before.find(id); old == before.end() || old->second != object) changed.push_back(Entry{object});
-  omit_records_if_large(changed);
-  for (const Entry& entry : changed) ops.push_back(put(object_key(prefix, entry.id), codec::encode(entry)));
+void write_records(std::string_view prefix, const Map& before, const Map& after, Form form, std::vector<env::MetaOp>& ops) {
+  for (const auto& [id, object] : after) {
+    if (const auto old = before.find(id); old != before.end() && old->second == object) continue;
+    Entry entry{object};
+    if (form == Form::text) entry.record.reset();
+    ops.push_back(put(object_key(prefix, id), codec::encode(entry)));
+  }
   for (const auto& [id, object] : before)
     if (!after.contains(id)) ops.push_back(erase(object_key(prefix, id)));
 }
 
 Bytes migration_key(const OpenMigration& open) { return Bytes{migration_prefix} + open.name; }
 
-Result<void> write_policies(const Schema& before, const Schema& after, std::vector<env::MetaOp>& ops) {
-  for (const auto& [id, policy] : after.policies)
-    if (!after.has_relation(policy.table)) return fail(Code::internal, policy.trigger + " has lost its table");
-  for (const Policy* const policy : reprinted_policies(before, after))
-    ops.push_back(put(object_key(trigger_prefix, policy->id), codec::encode(TriggerEntry{as_trigger(*policy, after), *policy})));
+void write_policies(const Schema& before, const Schema& after, Form form, std::vector<env::MetaOp>& ops) {
+  for (const Policy* const policy : reprinted_policies(before, after)) {
+    const TriggerEntry entry{as_trigger(*policy, after), form == Form::text ? std::nullopt : std::optional{*policy}};
+    ops.push_back(put(object_key(trigger_prefix, policy->id), codec::encode(entry)));
+  }
   for (const auto& [id, policy] : before.policies)
     if (!after.policies.contains(id) && !after.triggers.contains(id)) ops.push_back(erase(object_key(trigger_prefix, id)));
-  return {};
+}
+
+/// Adds the objects, triggers and policies to `ops`, which has all else of the transaction. A draft has committed its rows once its
+/// ticket was stored, and that may lack the fields, so they must never be what makes this transaction fail.
+void write_definitions(const Schema& before, const Schema& after, std::vector<env::MetaOp>& ops) {
+  const size_t others = ops.size();
+  for (const Form form : {Form::text_and_fields, Form::text}) {
+    ops.resize(others);
+    write_records<SchemaObject>(view_prefix, before.objects(), after.objects(), form, ops);
+    write_records<TriggerEntry>(trigger_prefix, before.triggers, after.triggers, form, ops);
+    write_policies(before, after, form, ops);
+    size_t bytes = 0;
+    for (const env::MetaOp& op : ops) bytes += txn_bytes(op);
+    if (bytes <= env::meta_txn_bytes_max / 2) return;  // the rest is for compares, and for the prefix of a database's keys
+  }
 }
 
 /// `gone` gets the id, if the key is that of an object.
@@ -298,6 +322,8 @@ Bytes prefix_of(const env::KeySpan& span) {
 }  // namespace
 
 Result<Revision> SchemaStore::save(const StoredSchema& before, const Schema& after, const std::vector<env::KeySpan>& dropped, AlsoInMeta also) {
+  for (const auto& [id, policy] : after.policies)
+    if (!after.has_relation(policy.table)) return fail(Code::internal, policy.trigger + " has lost its table");
   auto places = inherited_places(meta_, before.schema, after);
   if (!places) return std::unexpected(places.error());
   std::vector<env::MetaOp> ops = std::move(also.ops);
@@ -305,9 +331,6 @@ Result<Revision> SchemaStore::save(const StoredSchema& before, const Schema& aft
   const bool splits = saves_split_access(before, after);
   ops.push_back(put(version_key, codec::encode(SchemaHead{after.version, after.next_id, {}, level_of(after, splits)})));
   write_tables(before.schema.tables, after.tables, ops);
-  write_records<SchemaObject>(view_prefix, before.schema.objects(), after.objects(), ops);
-  write_records<TriggerEntry>(trigger_prefix, before.schema.triggers, after.triggers, ops);
-  if (auto done = write_policies(before.schema, after, ops); !done) return std::unexpected(done.error());
   write_open(before.schema, after, ops);
   std::ranges::move(access_changes({before.schema.access, before.has_split_access}, {after.access, splits}), std::back_inserter(ops));
   for (const auto& span : dropped) {
@@ -319,6 +342,7 @@ Result<Revision> SchemaStore::save(const StoredSchema& before, const Schema& aft
     const Bytes rules = policy::place_key(codec::group_prefix(group));
     ops.push_back({.key = rules, .value = std::nullopt, .end = prefix_end(rules), .lease = {}});
   }
+  write_definitions(before.schema, after, ops);
   also.compares.push_back({version_key, before.revision});
   const auto done = also.may_be_large ? meta_.large_txn(std::move(also.compares), std::move(ops))
                                       : meta_.txn(std::move(also.compares), std::move(ops));

@@ -383,7 +383,7 @@ struct Trigger {
   std::string sql;    // change it together with the record, by schema_text/trigger_text.hpp
   SqliteVersion oldest_sqlite = 0;
   ObjectIdentity identity{};
-  /// Only the schema's own key of the metadata stores it (catalog/schema_store.cpp). Elsewhere put_trigger() reads it from the text.
+  /// It is stored only under schema/trigger/ in the metadata. For a trigger from anywhere else, put_trigger() reads it from the text.
   std::optional<TriggerRecord> record{};
   Decoded<TriggerDescriptor> decoded{};
 

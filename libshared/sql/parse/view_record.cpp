@@ -24,4 +24,12 @@ std::vector<std::string> ViewText::column_names() const {
   return out;
 }
 
+bool ViewText::is_sound() const {
+  const auto is_in_source = [&](size_t offset) { return offset < query.source.size(); };
+  const auto fits = [&](const Reference& one) {
+    return std::string_view{"ocla"}.contains(static_cast<char>(one.kind)) && std::ranges::all_of(one.offsets, is_in_source);
+  };
+  return options.check <= ViewOptions::Check::cascaded && std::ranges::all_of(query.references, fits);
+}
+
 }  // namespace ddb::sql

@@ -53,6 +53,8 @@ struct ViewText {
   bool is_bound() const { return !results.empty(); }
   /// Returns the names of the view's columns; empty if only SQLite knows them.
   std::vector<std::string> column_names() const;
+  /// Returns false if a number is out of its range, as in a damaged record.
+  bool is_sound() const;
   bool operator==(const ViewText&) const = default;
   static constexpr auto fields() {
     return FieldList<&ViewText::name, &ViewText::columns, &ViewText::query, &ViewText::results, &ViewText::sql,

@@ -20,6 +20,8 @@ namespace {
 using RecordDefinition = ObjectRecord::Definition;
 
 constexpr std::string_view no_labels = "SELECT NULL WHERE 0", no_attributes = "SELECT NULL, NULL WHERE 0";
+/// A record takes about as many bytes as its text.
+constexpr size_t doubled_bytes_max = 256 << 10;
 
 void append_values_row(std::string& values, const std::string& row) {
   values += (values.empty() ? "VALUES (" : ", (") + row + ")";
@@ -126,13 +128,6 @@ SchemaObject with_definition(SchemaObject object, ObjectRecord::Definition defin
   return object;
 }
 
-SchemaObject with_comment(SchemaObject object, std::string comment) {
-  DDB_ASSERT(object.record.has_value());
-  object.record->comment = std::move(comment);
-  object.sql = printed_record(object.name, *object.record);
-  return object;
-}
-
 std::optional<ObjectRecord> record_in(std::string_view name, std::string_view create, ObjectKind kind) {
   const bool is_query = kind == ObjectKind::materialized_query;
   if (!is_query && kind != ObjectKind::routine && !is_type_kind(kind)) return std::nullopt;
@@ -147,6 +142,13 @@ std::optional<ObjectRecord> record_in(std::string_view name, std::string_view cr
 
 void read_record(SchemaObject& object) {
   if (!object.record) object.record = record_in(object.name, object.sql, object.kind());
+}
+
+void omit_records_if_large(std::span<SchemaObject> objects) {
+  size_t bytes = 0;
+  for (const SchemaObject& object : objects) bytes += object.record ? object.sql.size() : 0;
+  if (bytes <= doubled_bytes_max) return;
+  for (SchemaObject& object : objects) object.record.reset();
 }
 
 }  // namespace ddb::sql

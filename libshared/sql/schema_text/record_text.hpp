@@ -4,9 +4,9 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "sql/parse/schema.hpp"
 
@@ -18,22 +18,13 @@ std::string printed_record(std::string_view name, const ObjectRecord& record);
 SchemaObject record_object(uint64_t id, std::string name, ObjectRecord record);
 /// Returns an object that has a record with another definition of the same kind. All else stays.
 SchemaObject with_definition(SchemaObject object, ObjectRecord::Definition definition);
-/// Returns an object that has a record with another text of COMMENT ON. All else stays.
-SchemaObject with_comment(SchemaObject object, std::string comment);
 
 /// Reads a CREATE VIEW as an object of this kind; nullopt: the kind has no records, or the text does not fit it.
 std::optional<ObjectRecord> record_in(std::string_view name, std::string_view create, ObjectKind kind);
 /// Gives an object of such a kind its record if it has come as a text: from a dump, an SQLite client or an earlier release.
 void read_record(SchemaObject& object);
-/// Call it on the copies of objects or triggers that one transaction of the metadata stores. If they are large, it removes the records,
-/// which their texts imply, because the size of that transaction is limited.
-template <class Object>
-void omit_records_if_large(std::vector<Object>& objects) {
-  constexpr size_t doubled_bytes_max = 256 << 10;  // a record takes about as many bytes as its text
-  size_t bytes = 0;
-  for (const Object& object : objects) bytes += object.record ? object.sql.size() : 0;
-  if (bytes <= doubled_bytes_max) return;
-  for (Object& object : objects) object.record.reset();
-}
+/// Call it on the copies of objects that a draft or a migration stores under one key. If they are large, it removes the records,
+/// which their texts imply, because the size of a transaction of the metadata is limited.
+void omit_records_if_large(std::span<SchemaObject> objects);
 
 }  // namespace ddb::sql

@@ -249,6 +249,16 @@ TEST_CASE("trigger records: after any changes of its marks, the text of a trigge
   CHECK((schema.triggers.at(3).record->rule == kept_rows));
 }
 
+TEST_CASE("trigger records: they do not keep a transaction from fitting that fits without them") {
+  const std::string source(env::meta_txn_bytes_max / 32, 'x');
+  const Schema triggered = schema_after({"CREATE TABLE t (x)", R"(CREATE TRIGGER "a on t, insert" AFTER INSERT ON t )" +
+                                                                   printed_body(FunctionTrigger{audit_call.source + source})});
+  const std::string rest(env::meta_txn_bytes_max - source.size() * 3 / 2, 'x');
+  StoredRecords stored{with_records(triggered, {record_object(0, "f()", {RoutineDescriptor{rest}})}).value()};
+  CHECK(stored.value(audit_key).size() + stored.value("schema/view/3").size() < env::meta_txn_bytes_max);
+  CHECK((stored.loaded().triggers.at(2).record == triggered.triggers.at(2).record));
+}
+
 TEST_CASE("records follow a rename in SQLite's dialect") {
   const Schema triggered = ShadowCatalog::open(with_trigger_and_rule()).value()->execute("ALTER TABLE t RENAME x TO y").value();
   CHECK(unquote(triggered.triggers.at(2).record.value().function.value().columns.at(0).name) == "y");
@@ -256,14 +266,16 @@ TEST_CASE("records follow a rename in SQLite's dialect") {
   CHECK(std::get<MaterializedQuery>(viewed.views.at(3).record.value().definition).text.query.references.at(0).object == "u");
 }
 
-TEST_CASE("object records: the query of a materialized view is stored as fields, also with a comment") {
+TEST_CASE("object records: the query of a materialized view is stored as fields, which are checked when they are loaded") {
   StoredRecords stored{with_materialized_view()};
   const ObjectRecord record{MaterializedQuery{"total", total_query}};
   CHECK((codec::decode<SchemaObject>(stored.value("schema/view/3")).value().record == record));
   CHECK((query_of(stored.loaded().views.at(3)) == total_query));
-  const SchemaObject commented = with_comment(stored.schema.views.at(3), "of */ all");
-  CHECK((record_in(commented.name, commented.sql, commented.kind()) == commented.record));
-  CHECK(descriptor_of(commented).comment == "of */ all");
+  CHECK(printed_record("total$query", record) == stored.schema.views.at(3).sql);
   stored.write("schema/view/3", codec::encode(codec::decode<ObjectOf050>(stored.value("schema/view/3")).value()));
   CHECK((stored.loaded().views.at(3).record == record));
+  SchemaObject damaged = stored.schema.views.at(3);
+  std::get<MaterializedQuery>(damaged.record->definition).text.query.references.at(0).offsets = {99};
+  stored.write("schema/view/3", codec::encode(damaged));
+  CHECK(stored.store.load().error().code == Code::bad_data);
 }
