@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "pg/parse/scan.hpp"
-#include "sql/parse/edits.hpp"
+#include "pg/parse/token_map.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/rewrite/rewriter.hpp"
@@ -79,11 +79,9 @@ std::string folded(std::string_view statement) {
 
 std::string with_plain_strings(std::string_view statement) {
   const std::string text = folded(statement);
-  sql::Edits edits{text};
-  for (const Token& token : scan(text))
-    if (token.form == Form::escaped || token.form == Form::dollars)
-      edits.replace(token.offset, token.end(), sql::quote_text(content(text, token)));
-  return edits.apply();
+  return map_tokens(text, scan(text), [&](const Token& token, std::string_view) {
+    return token.form == Form::escaped || token.form == Form::dollars ? sql::quote_text(content(text, token)) : Respelled{};
+  });
 }
 
 std::string with_single_spaces(std::string_view expression) {
@@ -152,51 +150,46 @@ bool quote_as_names(std::string& sql) {
 }
 
 std::string with_double_quotes(std::string_view sql) {
-  sql::Edits edits{sql};
-  for (const sql::Token& token : sql::tokenize(sql))
-    if (token.kind == TokenKind::quoted && sql[token.offset] == '`')
-      edits.replace(token.offset, token.end(), sql::quote_name(sql::unquote(sql.substr(token.offset, token.size))));
-  return edits.apply();
+  return map_tokens(sql, sql::tokenize(sql), [](const sql::Token& token, std::string_view spelling) {
+    return token.kind == TokenKind::quoted && spelling.starts_with('`') ? sql::quote_name(sql::unquote(spelling)) : Respelled{};
+  });
 }
 
 std::string with_fitted_names(std::string_view statement, size_t size_min,
                               const std::function<std::string(const std::string&)>& fitted) {
-  const Tokens tokens = scan(statement);
-  sql::Edits edits{statement};
-  for (size_t i = 0; i < tokens.last(); ++i) {
-    if (!tokens.is_name(i) || tokens[i].size < size_min) continue;
-    const bool is_word = tokens[i].kind == TokenKind::word;
-    const std::string name = is_word ? sql::to_lower(tokens.text(i)) : tokens.name(i), meant = fitted(name);
-    if (meant == name) continue;
+  return map_tokens(statement, scan(statement), [&](const Token& token, std::string_view spelling) -> Respelled {
+    const bool is_word = token.kind == TokenKind::word;
+    if ((!is_word && token.kind != TokenKind::quoted) || token.size < size_min) return std::nullopt;
+    const std::string name = is_word ? sql::to_lower(spelling) : sql::unquote(spelling), meant = fitted(name);
+    if (meant == name) return std::nullopt;
     std::string written = is_word && meant.size() < name.size() ? meant : sql::quote_name(meant);
-    written.resize(std::max(written.size(), tokens[i].size), ' ');
-    edits.replace(tokens[i].offset, tokens[i].end(), std::move(written));
-  }
-  return edits.apply();
+    written.resize(std::max(written.size(), token.size), ' ');
+    return written;
+  });
 }
 
 static bool has_comment_mark(std::string_view part) { return part.contains("*/") || part.contains("/*"); }
 
 std::string fit_for_comment(std::string_view statement) {
   const std::string text = without_comments(statement);
-  sql::Edits edits{text};
-  for (const Token& token : scan(text)) {
-    if (token.kind != TokenKind::string || !has_comment_mark(text.substr(token.offset, token.size))) continue;
+  return map_tokens(text, scan(text), [&](const Token& token, std::string_view spelling) -> Respelled {
+    if (token.kind != TokenKind::string || !has_comment_mark(spelling)) return std::nullopt;
     std::string escaped = " E";
     for (const char c : sql::quote_text(literal(text, token)))
       escaped += c == '*' ? "\\052" : c == '\\' ? "\\\\" : std::string{c};
-    edits.replace(token.offset, token.end(), escaped);
-  }
-  return edits.apply();
+    return escaped;
+  });
 }
 
 std::string from_comment(std::string_view statement) {
-  sql::Edits edits{statement};
+  std::vector<sql::Token> escaped;  // each with the space before it
   for (const Token& token : scan(statement))
     if (token.kind == TokenKind::string && token.offset > 0 && statement.substr(token.offset - 1, 2) == " E")
-      if (const std::string text = literal(statement, token); has_comment_mark(text))
-        edits.replace(token.offset - 1, token.end(), sql::quote_text(text));
-  return edits.apply();
+      escaped.push_back({token.kind, token.offset - 1, token.size + 1});
+  return map_tokens(statement, escaped, [](const sql::Token&, std::string_view spelling) {
+    const std::string text = literal(spelling, scan(spelling)[0]);
+    return has_comment_mark(text) ? sql::quote_text(text) : Respelled{};
+  });
 }
 
 }  // namespace ddb::pg

@@ -4,37 +4,36 @@
 #include <charconv>
 
 #include "pg/parse/scan.hpp"
-#include "sql/parse/edits.hpp"
+#include "pg/parse/token_map.hpp"
 #include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg {
 
 std::string with_parameters_as(std::string_view text, const std::function<std::string(size_t)>& replacement) {
-  sql::Edits edits{text};
-  for (const Token& token : numbered_parameters(text)) {
+  return map_tokens(text, numbered_parameters(text), [&](const Token&, std::string_view spelling) {
     size_t number = 0;
-    std::from_chars(text.data() + token.offset + 1, text.data() + token.end(), number);
-    if (std::string other = replacement(number); !other.empty()) edits.replace(token.offset, token.end(), std::move(other));
-  }
-  return edits.apply();
+    std::from_chars(spelling.begin() + 1, spelling.end(), number);
+    std::string other = replacement(number);
+    return other.empty() ? Respelled{} : std::move(other);
+  });
 }
 
 std::optional<ParametersInOrder> ParametersInOrder::of(std::string_view sql) {
   constexpr std::ptrdiff_t few = 500, most = 65'535;  // of one statement
   if (const std::ptrdiff_t count = std::ranges::count(sql, '?'); count < few || count > most) return std::nullopt;
   ParametersInOrder out;
-  sql::Edits edits{sql};
+  std::vector<sql::Token> parameters = sql::tokenize(sql);
+  std::erase_if(parameters, [](const sql::Token& token) { return token.kind != sql::TokenKind::parameter; });
   bool ascend = true;
-  for (const sql::Token& token : sql::tokenize(sql)) {
-    if (token.kind != sql::TokenKind::parameter) continue;
+  for (const sql::Token& token : parameters) {
     size_t& number = out.numbers.emplace_back();
     if (sql[token.offset] == '?') std::from_chars(sql.data() + token.offset + 1, sql.data() + token.end(), number);
     if (number == 0 || number > size_t{most}) return std::nullopt;  // SQLite numbers it, or refuses it
     ascend = ascend && number == out.numbers.size();
-    edits.replace(token.offset, token.end(), "?" + std::to_string(out.numbers.size()));
   }
   if (ascend) return std::nullopt;
-  out.sql = edits.apply();
+  size_t last = 0;
+  out.sql = map_tokens(sql, parameters, [&](const sql::Token&, std::string_view) { return "?" + std::to_string(++last); });
   return out;
 }
 
