@@ -7,10 +7,10 @@
 
 #include "pg/define/command.hpp"
 #include "pg/define/refusals.hpp"
+#include "pg/parse/source_editor.hpp"
 #include "pg/parse/tree.hpp"
 #include "pg/translate/definition_source.hpp"
 #include "pg/translate/reading.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg::commands {
@@ -62,6 +62,6 @@ bool alters_access(const Node& node);
 /// For a text that is stored, and read with any search path: types below `node` that lie outside public get their stored names,
 /// such functions their schema, and t.a%TYPE gives way to the column's type. 42P01.
 /// In a CHECK, or if `in_condition`, other functions get their schema too, so that no caller can replace them.
-void fix_names(const Node& node, const Reading& reading, sql::Edits& edits, bool in_condition = false);
+void fix_names(const Node& node, const Reading& reading, SourceEditor& editor, bool in_condition = false);
 
 }  // namespace ddb::pg::commands

@@ -7,7 +7,6 @@
 #include "pg/type/extensions.hpp"
 #include "sql/access/password.hpp"
 #include "sql/parse/access_statement.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg::commands {
@@ -15,11 +14,11 @@ namespace ddb::pg::commands {
 namespace {
 
 /// The SQL session has no search path.
-void name_relation(const Node& relation, const Reading& reading, sql::Edits& edits) {
+void name_relation(const Node& relation, const Reading& reading, SourceEditor& editor) {
   if (!relation["relname"]) return;
   const std::string stored = existing_name(relation, reading);
   if (relation["schemaname"] ? sql::is_twin(stored) : stored != relation["relname"].text())
-    edits.replace(relation.offset(), source_of(reading).behind_name(relation.offset()), sql::quote_name(stored));
+    editor.replace_name(relation, sql::quote_name(stored));
 }
 
 /// Empty if the option is absent or DEFAULT.
@@ -135,13 +134,12 @@ Command change_owner(const Node& node, const Reading& reading) {
 /// The SQL session reads the text, as it does for its own clients.
 Command roles_or_rights(const Node& node, const Reading& reading) {
   node.skip();
-  sql::Edits edits{reading.text};
-  if (node["objtype"].text() == "OBJECT_MATVIEW")
-    edits.replace(token_behind(reading.text, 0), token_behind(reading.text, 0, 3), "TABLE ");
-  name_relation(node["relation"], reading, edits);
-  for (const Node& object : node["objects"]) name_relation(object, reading, edits);
+  SourceEditor editor{reading.text};
+  if (node["objtype"].text() == "OBJECT_MATVIEW") editor.replace_kind("TABLE");
+  name_relation(node["relation"], reading, editor);
+  for (const Node& object : node["objects"]) name_relation(object, reading, editor);
   AccessCommand out{
-      .sql = edits.apply(), .owner = role_name(node["cmds"].at(0)["newowner"]), .renamed = text_of(node, "subname")};
+      .sql = editor.text(), .owner = role_name(node["cmds"].at(0)["newowner"]), .renamed = text_of(node, "subname")};
   const auto kind = sql::access_statement(sql::parse_statement(out.sql));
   if (!kind) unsupported("this change of rights");
   out.tag = node["objtype"].text() == "OBJECT_MATVIEW" ? "ALTER MATERIALIZED VIEW" : kind->tag;

@@ -9,7 +9,6 @@
 #include "pg/define/definition_readers.hpp"
 #include "pg/parse/source_text.hpp"
 #include "pg/translate/fixed_moments.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/parse/lexer.hpp"
 
 namespace ddb::pg::define {
@@ -37,10 +36,9 @@ std::optional<Definition::Step> changed_attribute(const Node& change, const Defi
 Definition written_policy(const Node& statement, const Text& source) {
   const sql::Table table = table_named(source.schema(), source.existing(statement["table"]));
   const auto condition = [&](const Node& node) {
-    sql::Edits edits{source.statement()};
-    fix_moments(source.reading(), node, table, {std::string{statement["table"]["relname"].text()}}, edits);
-    const Part part = source.enclosed(node);
-    return edits.apply(part.begin, part.end);
+    SourceEditor editor{source.statement()};
+    fix_moments(source.reading(), node, table, {std::string{statement["table"]["relname"].text()}}, editor);
+    return editor.enclosed_text(node);
   };
   const bool creates = statement.is("CreatePolicyStmt");
   sql::Policy policy{.name = std::string{statement["policy_name"].text()},

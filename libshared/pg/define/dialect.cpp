@@ -58,7 +58,7 @@ class Dialect {
     for (const Part inner : text_.parentheses_in(part)) {
       if (!text_.has_cast(inner)) continue;
       const std::string said = "SELECT " + text_.text(inner);
-      const Parsed value{respelled_tokens(said, text_.schema()).apply(), text_};
+      const Parsed value{respelled_tokens(said, text_.schema()), text_};
       edits.replace(inner.begin, inner.end, "(" + stored_condition(sole_expression(value), {}) + ")");
     }
     return must(in_sqlite(trimmed(edits.apply(part.begin, std::max(part.begin, part.end)))));

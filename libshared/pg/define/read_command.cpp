@@ -110,7 +110,7 @@ SqlResult<std::shared_ptr<Statement>> command_statement(const Node& root, const 
 static std::shared_ptr<Statement> with_keywords_as_names(const Reading& reading, const SqlError& refusal) {
   Draft draft{reading.text};
   SqlResult<Tree> tree = std::unexpected(refusal);
-  while (!tree && !draft.is_exhausted() && draft.edit(respelled_at(draft.text(), tree.error()))) tree = Tree::of(draft.text());
+  while (!tree && !draft.is_exhausted() && draft.respell_at(tree.error())) tree = Tree::of(draft.text());
   Reading quoted = reading;
   quoted.text = draft.text();
   return tree ? command_statement(tree->root(), quoted).value_or(nullptr) : nullptr;

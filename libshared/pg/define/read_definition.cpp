@@ -16,7 +16,6 @@
 #include "pg/define/trigger.hpp"
 #include "pg/parse/layout.hpp"
 #include "pg/parse/respelling.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg {
@@ -61,11 +60,11 @@ std::optional<Command> read_refused(const Text& text, const SqlError& error, std
                                     size_t depth = 0) {
   constexpr size_t depth_max = 16;
   if (auto command = in_dialect(text)) return command;
-  sql::Edits edits = respelled_at(text.statement(), error);
-  if (edits.empty() && text.has_cast({0, text.end()}))  // so SQLite cannot take it as it is
-    edits = respelled_tokens(text.statement(), text.schema());
-  if (edits.empty() || depth == depth_max) return std::nullopt;
-  const Parsed again{edits.apply(), text};
+  Draft draft{text.statement()};
+  if (!draft.respell_at(error) && text.has_cast({0, text.end()}))  // so SQLite cannot take it as it is
+    draft.respell_tokens(text.schema());
+  if (!draft.is_edited() || depth == depth_max) return std::nullopt;
+  const Parsed again{std::string{draft.text()}, text};
   return again ? read_tree(again.text(), again.root(), warnings) : read_refused(again.text(), again.error(), warnings, depth + 1);
 }
 

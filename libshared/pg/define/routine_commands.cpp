@@ -18,7 +18,6 @@
 #include "pg/translate/fixed_moments.hpp"
 #include "pg/type/list_text.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/schema/twin_names.hpp"
 
 namespace ddb::pg::commands {
@@ -26,9 +25,9 @@ namespace ddb::pg::commands {
 namespace {
 
 Routine::Column argument_of_type(const Node& type, const Reading& reading) {
-  sql::Edits edits{reading.text};
-  fix_names(type, reading, edits);
-  return {{}, sql::to_lower(edits.apply(type.offset(), behind_type(reading.text, type)))};
+  SourceEditor editor{reading.text};
+  fix_names(type, reading, editor);
+  return {{}, sql::to_lower(editor.type_text(type))};
 }
 
 DropFunctionCommand::Name named_routine(const Node& function, std::string_view kind, const Reading& reading) {
@@ -60,15 +59,14 @@ std::string sole_routine(const Node& function, std::string_view kind, const Read
   return found.front();
 }
 
-/// Of the name that begins at `offset`.
-void store_name(size_t offset, const std::string& stored, const Reading& reading, sql::Edits& edits) {
-  if (place_of(reading.schema, stored).name != stored)
-    edits.replace(offset, source_of(reading).behind_name(offset), sql::quote_name(stored));
+/// True of the stored name of a twin, or of an object outside public.
+bool differs_from_own(const std::string& stored, const Reading& reading) {
+  return place_of(reading.schema, stored).name != stored;
 }
 
 /// The names in RETURN and BEGIN ATOMIC mean what they do now, whatever the search path of a caller is.
-void fix_body(const Node& body, const Reading& reading, sql::Edits& edits) {
-  fix_names(body, reading, edits);
+void fix_body(const Node& body, const Reading& reading, SourceEditor& editor) {
+  fix_names(body, reading, editor);
   std::set<const Node*> aliases;
   std::set<std::string_view> parts;
   for (const Node* const part : nodes_with(body, "ctename")) parts.insert((*part)["ctename"].text());
@@ -77,8 +75,7 @@ void fix_body(const Node& body, const Reading& reading, sql::Edits& edits) {
   for (const Node* const relation : nodes_with(body, "relname")) {
     if ((*relation)["schemaname"] || aliases.contains(relation) || parts.contains((*relation)["relname"].text())) continue;
     if (const std::string stored = existing_name(*relation, reading); has_relation(reading.schema, stored))
-      edits.replace(relation->offset(), source_of(reading).behind_name(relation->offset()),
-                    qualified_name(reading.schema, stored));
+      editor.replace_name(*relation, qualified_name(reading.schema, stored));
   }
 }
 
@@ -86,23 +83,26 @@ void fix_body(const Node& body, const Reading& reading, sql::Edits& edits) {
 Command create_routine(const Node& node, const Reading& reading) {
   node.skip();
   const std::string text = folded(reading.text);
-  sql::Edits edits{text};
+  SourceEditor editor{text};
   const Node& names = node[node.is("DefineStmt") ? "defnames" : "funcname"];
   const std::string space = schema_for_new(names.at(names.size() - 2).text(), reading);
   const std::string name = reading.state(sql::stored_name_of_routine(reading.schema, {space, names.back().text()}),
                                          {sql::ObjectKind::routine, space, std::string{names.back().text()}});
-  store_name(token_behind(text, 0, node["replace"] ? 4 : 2), name, reading, edits);
-  fix_names(node[node.is("DefineStmt") ? "args" : "parameters"], reading, edits);
+  if (differs_from_own(name, reading)) editor.replace_object(sql::quote_name(name));
+  fix_names(node[node.is("DefineStmt") ? "args" : "parameters"], reading, editor);
   const bool table = node["parameters"].back()["mode"].text() == "FUNC_PARAM_TABLE";  // whose type stands there only
-  fix_body(node["sql_body"], reading, edits);
-  if (!table) fix_names(node["returnType"], reading, edits);
+  fix_body(node["sql_body"], reading, editor);
+  if (!table) fix_names(node["returnType"], reading, editor);
   for (const Node& option : node["definition"]) {  // of an aggregate
     const Node& value = option["arg"];
-    if (option["defname"].text().contains("type")) fix_names(value, reading, edits);
-    else if (value["names"])
-      store_name(value.offset(), routine_name(value["names"], reading.schema, reading.path), reading, edits);
+    if (option["defname"].text().contains("type")) {
+      fix_names(value, reading, editor);
+    } else if (value["names"]) {
+      const std::string function = routine_name(value["names"], reading.schema, reading.path);
+      if (differs_from_own(function, reading)) editor.replace_name(value, sql::quote_name(function));
+    }
   }
-  return RoutineCommand{FunctionCommand{must(Routine::read(edits.apply())), says(node, "replace")}};
+  return RoutineCommand{FunctionCommand{must(Routine::read(editor.text())), says(node, "replace")}};
 }
 
 /// An operator is stored as a function that has the symbol as its name, and calls the operator's function.
@@ -229,15 +229,15 @@ Command rename_trigger_or_rule(const Node& node, const Reading& reading) {
 Command create_trigger(const Node& node, const Reading& reading) {
   node.skip();
   const std::string text = folded(reading.text);
-  sql::Edits edits{text};
-  const size_t table = node["relation"].offset();
-  store_name(table, existing_name(node["relation"], reading), reading, edits);
-  store_name(TriggerLayout::of(SourceText{text}).function.begin, routine_name(node["funcname"], reading.schema, reading.path),
-             reading, edits);
-  fix_names(node["whenClause"], reading, edits, true);
-  if (const sql::Table* const rows = reading.schema.find_table(existing_name(node["relation"], reading)))
-    fix_moments(reading, node["whenClause"], *rows, {"new", "old"}, edits);
-  return RoutineCommand{must(TriggerCommand::read(edits.apply()))};
+  SourceEditor editor{text};
+  const std::string table = existing_name(node["relation"], reading);
+  const std::string function = routine_name(node["funcname"], reading.schema, reading.path);
+  if (differs_from_own(table, reading)) editor.replace_name(node["relation"], sql::quote_name(table));
+  if (differs_from_own(function, reading)) editor.replace_trigger_function(sql::quote_name(function));
+  fix_names(node["whenClause"], reading, editor, true);
+  if (const sql::Table* const rows = reading.schema.find_table(table))
+    fix_moments(reading, node["whenClause"], *rows, {"new", "old"}, editor);
+  return RoutineCommand{must(TriggerCommand::read(editor.text()))};
 }
 
 Command create_rule(const Node& node, const Reading& reading) {

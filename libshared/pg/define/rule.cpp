@@ -6,10 +6,9 @@
 
 #include "pg/define/refusals.hpp"
 #include "pg/parse/folding.hpp"
-#include "pg/parse/layout.hpp"
+#include "pg/parse/source_editor.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/list_text.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/partition_tree.hpp"
 #include "sql/write/trigger_body.hpp"
@@ -43,9 +42,9 @@ class RuleReader {
     for (const Node* const values : nodes_with(root_, "valuesLists"))
       for (const Node& row : (*values)["valuesLists"])
         for (const Node& item : row) list_columns(item);
-    const RuleLayout layout = RuleLayout::of(source_);
-    if (!layout.condition.empty()) out_.condition = edits_.apply(layout.condition.begin, layout.condition.end);
-    for (size_t i = 0; i < layout.steps.size(); ++i) add_action(root_["actions"].at(i), layout.steps[i]);
+    out_.condition = editor_.rule_condition();
+    out_.actions = editor_.rule_actions();
+    for (size_t i = 0; i < out_.actions.size(); ++i) add_statements(root_["actions"].at(i), out_.actions[i]);
     return std::move(out_);
   }
 
@@ -54,7 +53,7 @@ class RuleReader {
   void qualify_columns(const Node& node) {
     const Node& names = node["fields"];
     if (names.size() == 1 && std::ranges::count(columns_, names.at(0).text()) > 0)
-      edits_.insert(node.offset(), out_.event == "INSERT" ? "new." : "old.");
+      editor_.qualify(node, out_.event == "INSERT" ? "new" : "old");
     for (const Node& child : node)
       if (child.member() != "subselect") qualify_columns(child);
   }
@@ -65,18 +64,16 @@ class RuleReader {
     if (!item["fields"].at(1).is("A_Star") || (row != "new" && row != "old")) return;
     std::string list;
     for (const std::string& column : columns_) append(list, fmt::format("{}.{}", row, sql::quote_name(column)));
-    edits_.replace(item.offset(), source_.behind_name(item.offset()), list);
+    editor_.replace_name(item, list);
   }
 
-  void add_action(const Node& action, Extent part) {
-    out_.actions.push_back(edits_.apply(part.begin, part.end));
+  void add_statements(const Node& action, const std::string& text) {
     if (action.is("NotifyStmt"))
       return out_.statements.push_back(fmt::format("SELECT pg_notify({}, {})", sql::quote_text(action["conditionname"].text()),
                                                    sql::quote_text(action["payload"].text())));
     if (action.is("InsertStmt") && !action["selectStmt"]) unsupported("DEFAULT VALUES in a rule", "give one column a value");
     if (!action.is("SelectStmt") && action["withClause"]) unsupported("WITH before a change in a rule", "use a trigger");
-    const Node& returned = action["returningList"];
-    if (!returned) return out_.statements.push_back(edits_.apply(part.begin, part.end));
+    if (!action["returningList"]) return out_.statements.push_back(text);
     if (!out_.instead || root_["whereClause"]) stop("0A000", "RETURNING lists are only supported in unconditional INSTEAD rules");
     if (action["fromClause"] || action["usingClause"])
       unsupported("RETURNING beside FROM or USING in a rule", "use an INSTEAD OF trigger");
@@ -86,18 +83,16 @@ class RuleReader {
     };
     if (std::ranges::none_of(nodes_with(action, "fields"), is_of_row))  // PostgreSQL may run it once for all rows
       unsupported("RETURNING in a rule that uses neither OLD nor NEW", "use an INSTEAD OF trigger");
-    const size_t list = returned.at(0).offset(), name = action["relation"].offset();
+    const auto [change, returned] = editor_.around_returning(action);
     const Node& alias = action["relation"]["alias"]["aliasname"];
-    out_.statements.push_back(edits_.apply(part.begin, source_.tokens()[source_.token_at(list) - 1].offset));
-    out_.statements.push_back(fmt::format("SELECT {}\nFROM {}{} WHERE {}", edits_.apply(list, part.end),
-                                          source_.text({name, source_.behind_name(name)}),
+    out_.statements.push_back(change);
+    out_.statements.push_back(fmt::format("SELECT {}\nFROM {}{} WHERE {}", returned, editor_.name_text(action["relation"]),
                                           alias ? " AS " + sql::quote_name(alias.text()) : "", sql::rule_returning_guard));
   }
 
   const Node& root_;
   const std::string text_;
-  const SourceText source_{text_};
-  sql::Edits edits_{text_};
+  SourceEditor editor_{text_};
   std::vector<std::string> columns_;  // of its relation
   RuleCommand out_;
 };

@@ -9,6 +9,7 @@
 
 #include "pg/parse/respelling.hpp"
 #include "pg/parse/scan.hpp"
+#include "pg/parse/source_editor.hpp"
 #include "pg/parse/source_text.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/type_rules.hpp"
@@ -19,7 +20,6 @@
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
 #include "pg/type/types.hpp"
-#include "sql/parse/edits.hpp"
 
 namespace ddb::pg {
 
@@ -321,15 +321,14 @@ class ShownExpression {
   bool ok_ = true;
 };
 
-void remove_idle_schemas(const Node& node, std::string_view query, sql::Edits& edits) {
-  for (const Node& child : node) remove_idle_schemas(child, query, edits);
-  const Node& names = node["funcname"];
-  const std::string_view name = names.back().text();
-  if (names.size() != 2 || name == "extract" || name == "position") return;
-  // The grammar gives some calls a schema that their text lacks.
-  const bool is_written = query.substr(token_behind(query, node.offset()), 1) == ".";
-  if (is_written && names.at(0).text() == (queries::signatures_of(name).empty() ? "public" : "pg_catalog"))
-    edits.replace(node.offset(), token_behind(query, node.offset(), 2), "");
+void remove_idle_schemas(const Node& root, SourceEditor& editor) {
+  for (const Node* const call : nodes_with(root, "funcname")) {
+    const Node& names = (*call)["funcname"];
+    const std::string_view space = names.at(0).text(), name = names.back().text();
+    if (names.size() != 2 || name == "extract" || name == "position") continue;
+    if (space == (queries::signatures_of(name).empty() ? "public" : "pg_catalog") && editor.spells(*call, space, name))
+      editor.remove_qualifiers(*call);
+  }
 }
 
 /// `kept`: the expression is in PostgreSQL's dialect, and not in SQLite's.
@@ -338,7 +337,7 @@ std::optional<std::string> deparsed(std::string_view expression, bool kept, cons
   const std::string query = fmt::format("SELECT ({}\n)", kept ? std::string{expression} : in_postgres_words(expression, true));
   static const sql::Schema none;
   Draft draft{query};
-  if (!kept) draft.edit(respelled_tokens(draft.text(), none));
+  if (!kept) draft.respell_tokens(none);
   const auto tree = draft.parsed(none);
   if (!tree) return std::nullopt;
   return ShownExpression{draft.text(), table, schema, parentheses, kept}.read(tree->root()["targetList"].at(0)["val"]);
@@ -349,9 +348,9 @@ std::optional<std::string> deparsed(std::string_view expression, bool kept, cons
 std::string with_bare_calls(std::string_view expression) {
   constexpr std::string_view select = "SELECT ";
   const std::string query = std::string{select}.append(expression);
-  sql::Edits edits{query};
-  if (const auto tree = Tree::of(query)) remove_idle_schemas(tree->root(), query, edits);
-  return edits.apply(select.size(), query.size());
+  SourceEditor editor{query};
+  if (const auto tree = Tree::of(query)) remove_idle_schemas(tree->root(), editor);
+  return editor.text().substr(select.size());
 }
 
 std::string shown_expression(std::string_view sql, const sql::Table& table, Parentheses parentheses, const sql::Schema* schema) {

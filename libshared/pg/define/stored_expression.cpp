@@ -20,7 +20,6 @@
 #include "pg/translate/fixed_moments.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/node_search.hpp"
 #include "sql/row/query.hpp"
@@ -244,11 +243,11 @@ std::string settled_words(const Expression& value, const sql::Table& table, cons
   std::string words = value.stored_words(table);
   const Parsed query{"SELECT " + words, value.text};
   if (!query) return words;
-  const Expression whole = sole_expression(query);
-  sql::Edits edits{query.text().statement()};
-  fix_moments(query.text().reading(), whole.node, table, {std::string{place_of(value.text.schema(), table.name).name}}, edits,
+  const Node& whole = sole_expression(query).node;
+  SourceEditor editor{query.text().statement()};
+  fix_moments(query.text().reading(), whole, table, {std::string{place_of(value.text.schema(), table.name).name}}, editor,
               column);
-  return edits.apply(whole.part.begin, whole.part.end);
+  return editor.expression_text(whole);
 }
 
 StoredKey stored_key(const Expression& key, const sql::Table& table) {
@@ -297,8 +296,8 @@ std::string Expression::stored_words(const sql::Table& table) const {
     return tree ? std::optional{print(*tree)} : std::nullopt;
   };
   const auto& path = text.reading().path;
-  auto names = path ? qualified_names(query, text.schema(), *path, Spelling::stored, sql) : std::nullopt;
-  return (names ? shown_definition(names->apply(), text.schema()) : query).substr(select.size());
+  const std::string named = path ? qualified_names(query, text.schema(), *path, Spelling::stored, sql) : query;
+  return (named == query ? query : shown_definition(named, text.schema())).substr(select.size());
 }
 
 }  // namespace ddb::pg::define

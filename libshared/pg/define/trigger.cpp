@@ -92,7 +92,7 @@ class TriggerWriter {
     const bool casts = text_.has_cast(part);  // so SQLite cannot take it as it is
     refuse_whole_rows(said);
     try {
-      const Parsed parsed{casts ? respelled_tokens(said, text_.schema()).apply() : said, Text{body_}};
+      const Parsed parsed{casts ? respelled_tokens(said, text_.schema()) : said, Text{body_}};
       const Node& node = condition ? sole_expression(parsed).node : parsed.root();
       const queries::Value tree = translated(parsed.text().reading(), node, condition);
       if (tree.has(queries::Trait::table_function))  // a connection declares these as its statements need them

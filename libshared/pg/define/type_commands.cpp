@@ -133,12 +133,11 @@ Command create_domain(const Node& node, const Reading& reading) {
   node.skip();
   const std::string name = created_name(sql::ObjectKind::domain, node["domainname"], reading);
   const std::string text = folded(reading.text);
-  sql::Edits edits{text};
-  fix_names(node, reading, edits);
-  const size_t base = node["typeName"].offset();
-  for (const Node& one : node["constraints"])
-    fix_moments_of_domain(reading, one["raw_expr"], text.substr(base, behind_type(text, node["typeName"]) - base), edits);
-  return DomainCommand{.domains = {{name, edits.apply(node["typeName"].offset(), text.size())}}, .creates = true};
+  SourceEditor editor{text};
+  const std::string base = editor.type_text(node["typeName"]);
+  fix_names(node, reading, editor);
+  for (const Node& one : node["constraints"]) fix_moments_of_domain(reading, one["raw_expr"], base, editor);
+  return DomainCommand{.domains = {{name, editor.text_from(node["typeName"])}}, .creates = true};
 }
 
 Command drop_domains(const Node& node, const Reading& reading) {
@@ -207,46 +206,42 @@ Command alter_domain(const Node& node, const Reading& reading) {
     stop("42601", "a domain can only get a CHECK constraint");
   if (given) {
     const std::string text = folded(reading.text);
-    const DefinitionSource source = source_of(reading);
-    const auto part = (change.kind == add_check ? source.list_at(given.offset()) : source.items(source.begin_of(given))).at(0);
-    sql::Edits edits{text};
-    fix_names(given, reading, edits);
-    fix_moments_of_domain(reading, change.kind == add_check ? given["raw_expr"] : given,
-                          sql::quote_name(altered_type(node["typeName"], true, reading)), edits);
-    change.text = edits.apply(part.begin, part.end);
+    const Node& said = change.kind == add_check ? given["raw_expr"] : given;
+    SourceEditor editor{text};
+    fix_names(given, reading, editor);
+    fix_moments_of_domain(reading, said, sql::quote_name(altered_type(node["typeName"], true, reading)), editor);
+    change.text = change.kind == add_check ? editor.enclosed_text(said) : editor.expression_text(said);
   }
   return as_command({"ALTER DOMAIN", altered_type(node["typeName"], true, reading), {std::move(change)}});
 }
 
 /// A name that both PostgreSQL and a user have given to functions stays, because only the types of the arguments tell which is meant.
-void qualify_call(const Node& call, const Reading& reading, sql::Edits& edits, bool in_condition) {
+void qualify_call(const Node& call, const Reading& reading, SourceEditor& editor, bool in_condition) {
   const Node& names = call["funcname"];
   if (names.size() > 1) return;
   const auto found = routines_named(names, reading.schema, reading.path);
   const bool is_built_in = !queries::signatures_of(names.back().text()).empty();
   if (is_built_in != found.empty()) return;
   const std::string_view space = is_built_in ? "pg_catalog" : place_of(reading.schema, found.front().stored_name()).schema;
-  if (in_condition || (!is_built_in && space != "public")) edits.insert(call.offset(), shown_identifier(space) + ".");
+  if (in_condition || (!is_built_in && space != "public")) editor.qualify(call, shown_identifier(space));
 }
 
 }  // namespace
 
-void fix_names(const Node& node, const Reading& reading, sql::Edits& edits, bool in_condition) {
+void fix_names(const Node& node, const Reading& reading, SourceEditor& editor, bool in_condition) {
   in_condition = in_condition || node["contype"].text() == "CONSTR_CHECK";
-  if (node.is("FuncCall")) qualify_call(node, reading, edits, in_condition);
+  if (node.is("FuncCall")) qualify_call(node, reading, editor, in_condition);
   if (const auto order =
           node["collname"] ? queries::find_collation_named(reading.schema, reading.path, node["collname"]) : std::nullopt;
-      order && find_created_collation(reading.schema, *order) != nullptr) {
-    const size_t begin = token_behind(reading.text, node.offset());
-    edits.replace(begin, source_of(reading).behind_name(begin), shown_collation(reading.schema, *order));
-  }
+      order && find_created_collation(reading.schema, *order) != nullptr)
+    editor.replace_name(node, shown_collation(reading.schema, *order));
   const Node& names = node["names"];
   if (!names) {
-    for (const Node& child : node) fix_names(child, reading, edits, in_condition);
+    for (const Node& child : node) fix_names(child, reading, editor, in_condition);
   } else if (node["pct_type"]) {
-    edits.replace(node.offset(), behind_type(reading.text, node), type_of_column(names, reading));
+    editor.replace_type(node, type_of_column(names, reading));
   } else if (const std::string stored = stored_type(names, reading); stored != names.back().text()) {
-    edits.replace(node.offset(), source_of(reading).behind_name(node.offset()), sql::quote_name(stored));
+    editor.replace_name(node, sql::quote_name(stored));
   }
 }
 

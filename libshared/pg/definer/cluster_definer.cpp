@@ -9,6 +9,7 @@
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/names.hpp"
 #include "pg/definer/planned_change.hpp"
+#include "pg/parse/source_editor.hpp"
 #include "pg/parse/source_text.hpp"
 #include "pg/query/tree/lenient_check.hpp"
 #include "pg/session/error_reports.hpp"
@@ -22,7 +23,6 @@
 #include "sql/catalog/stored_access.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/access_statement.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg {
@@ -37,11 +37,10 @@ Value of_database(Result<Value> result) {
 
 /// `by` is SQL.
 std::string with_role_replaced(const std::string& statement, const Node& root, std::string_view name, const std::string& by) {
-  sql::Edits edits{statement};
+  SourceEditor editor{statement};
   for (const Node* const role : nodes_with(root, "rolename"))
-    if ((*role)["rolename"].text() == name)
-      edits.replace(role->offset(), SourceText{statement}.behind_name(role->offset()), " " + by + " ");
-  return edits.apply();
+    if ((*role)["rolename"].text() == name) editor.replace_name(*role, " " + by + " ");
+  return editor.text();
 }
 
 /// A user who was let in without a role may name that user in a grant, as dumps name postgres.

@@ -27,9 +27,9 @@ namespace {
 /// A policy means the same to every session, so names that `path` finds outside of public get their schema.
 std::string with_schemas(const std::string& expression, const std::string& table, const sql::Schema& schema,
                          const std::vector<std::string>& path) {
-  constexpr size_t tail = std::string_view{"\n)"}.size();
+  constexpr std::string_view head = "SELECT (", tail = "\n)";
   const std::string query = folded(policy_query(schema, table, expression));
-  const size_t begin = folded(policy_query(schema, table, "")).size() - tail;
+  const std::string select = folded(std::string{head}.append(expression).append(tail));
   const auto bound = [&](const std::string& text) {
     return stored_query(text, {.text = "", .schema = schema, .path = path}, true);
   };
@@ -38,9 +38,8 @@ std::string with_schemas(const std::string& expression, const std::string& table
       const auto stored = bound(query);
       return stored ? std::optional{stored->sql} : std::nullopt;
     };
-    return qualified_names(query, schema, schemas, Spelling::qualified, translated)
-        .value_or(sql::Edits{query})
-        .apply(begin, query.size() - tail);
+    const std::string named = qualified_names(select, schema, schemas, Spelling::qualified, translated);
+    return named.substr(head.size(), named.size() - head.size() - tail.size());
   };
   std::string found = resolved(path);
   if (found == resolved({})) return expression;

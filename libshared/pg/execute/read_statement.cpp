@@ -82,7 +82,7 @@ std::optional<std::string> drop_without_strings(std::string_view text) {
 }  // namespace
 
 SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, SqlResult<Tree> tree) {
-  auto written = read_query(reading, std::move(tree), false);
+  auto written = read_query(reading, std::move(tree));
   if (!written) return std::unexpected(std::move(written.error()));
   return Statement::of(reading.text, *std::move(written));
 }

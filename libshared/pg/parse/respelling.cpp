@@ -15,6 +15,7 @@
 #include "pg/parse/layout.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/parse/source_cursor.hpp"
+#include "pg/parse/token_map.hpp"
 
 namespace ddb::pg {
 
@@ -277,21 +278,20 @@ SqlResult<Tree> tree_of_stored_command(std::string& text) {
 }
 
 std::string in_standard_spelling(const SourceText& source) {
-  sql::Edits edits{source.statement()};
-  for (size_t i = 0; i < source.tokens().size(); ++i) {
-    const Token& token = source.tokens()[i];
-    if (source.at(i) == "==") edits.replace(token.offset, token.end(), "= ");
-    if (token.kind == sql::TokenKind::quoted && !source.at(i).starts_with('"'))
-      edits.replace(token.offset, token.end(), sql::quote_name(source.name_at(i)));
-  }
-  return edits.empty() ? std::string{} : edits.apply();
+  std::string text = map_tokens(source.statement(), source.tokens(), [](const Token& token, std::string_view spelling) {
+    if (spelling == "==") return Respelled{"= "};
+    return token.kind == TokenKind::quoted && !spelling.starts_with('"') ? sql::quote_name(sql::unquote(spelling)) : Respelled{};
+  });
+  return text == source.statement() ? std::string{} : text;
 }
 
-sql::Edits respelled_tokens(std::string_view statement, const sql::Schema& schema) {
-  return Respeller{statement}.of_tokens(schema);
+std::string respelled_tokens(std::string_view statement, const sql::Schema& schema) {
+  return Respeller{statement}.of_tokens(schema).apply();
 }
 
-sql::Edits respelled_at(std::string_view statement, const SqlError& error) { return Respeller{statement}.at_error(error); }
+bool Draft::respell_tokens(const sql::Schema& schema) { return edit(Respeller{text_}.of_tokens(schema)); }
+
+bool Draft::respell_at(const SqlError& error) { return edit(Respeller{text_}.at_error(error)); }
 
 bool Draft::edit(sql::Edits edits) {
   constexpr size_t step_bytes = 1000;  // what a short text costs
@@ -303,8 +303,8 @@ bool Draft::edit(sql::Edits edits) {
 
 SqlResult<Tree> Draft::parsed(const sql::Schema& schema) {
   auto tree = Tree::of(text_);
-  if (!tree && edit(respelled_tokens(text_, schema))) tree = Tree::of(text_);
-  while (!tree && !is_exhausted() && edit(respelled_at(text_, tree.error()))) tree = Tree::of(text_);
+  if (!tree && respell_tokens(schema)) tree = Tree::of(text_);
+  while (!tree && !is_exhausted() && respell_at(tree.error())) tree = Tree::of(text_);
   return tree;
 }
 

@@ -14,12 +14,8 @@
 
 namespace ddb::pg {
 
-/// What the tokens alone tell: `name` and [name], ?1 and :name, ==, 0x1f, IS x, GLOB, LIMIT a, b, DELETE ... LIMIT, JOIN without ON, IN t, INDEXED BY, INSERT OR REPLACE.
-/// The edits refer to the statement.
-sql::Edits respelled_tokens(std::string_view statement, const sql::Schema& schema);
-
-/// What the grammar's error tells: a subquery lacks an alias, or a name is a keyword to PostgreSQL alone. Empty: it is neither.
-sql::Edits respelled_at(std::string_view statement, const SqlError& error);
+/// The statement after Draft::respell_tokens().
+std::string respelled_tokens(std::string_view statement, const sql::Schema& schema);
 
 /// The tree of a command that PostgreSQL's grammar refuses as it is: with BEGIN IMMEDIATE, names in SQLite's quotes, a setting's value without
 /// quotes, or SQLite's dialect in a query or condition. Such a query or condition is a stand-in there, and has to be taken from the text;
@@ -41,8 +37,12 @@ class Draft {
   bool is_edited() const { return !steps_.empty(); }
   /// So many steps or so long a text that it should not be parsed again.
   bool is_exhausted() const { return bytes_left_ == 0; }
-  /// Of text(). False: there are none.
-  bool edit(sql::Edits edits);
+  /// Respells what the tokens alone tell: `name` and [name], ?1 and :name, ==, 0x1f, IS x, GLOB, LIMIT a, b, DELETE ... LIMIT,
+  /// JOIN without ON, IN t, INDEXED BY, INSERT OR REPLACE. False: text() has none of these.
+  bool respell_tokens(const sql::Schema& schema);
+  /// Respells what the grammar's error about text() tells: a subquery lacks an alias, or a name is a keyword to PostgreSQL alone.
+  /// False: it is neither.
+  bool respell_at(const SqlError& error);
   /// The tree of text(), which is respelled first if the grammar refuses it. Errors of Tree::of(), with their place in text().
   SqlResult<Tree> parsed(const sql::Schema& schema);
 
@@ -51,6 +51,9 @@ class Draft {
   std::unexpected<SqlError> placed(SqlError error) const;
 
  private:
+  /// False: there are no edits.
+  bool edit(sql::Edits edits);
+
   std::string_view text_;
   std::string edited_;
   std::vector<sql::Edits> steps_;

@@ -7,7 +7,7 @@
 #include <tuple>
 
 #include "pg/parse/respelling.hpp"
-#include "pg/parse/scan.hpp"
+#include "pg/parse/source_editor.hpp"
 #include "pg/parse/source_text.hpp"
 #include "pg/query/bind/resolutions.hpp"
 #include "pg/query/query.hpp"
@@ -24,7 +24,6 @@
 #include "pg/type/values.hpp"
 #include "sql/bind/sources.hpp"
 #include "sql/numbering/sequence.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/parse/syntax_tree.hpp"
 
 namespace ddb::pg {
@@ -47,7 +46,7 @@ class Binder {
   using Use = sql::Reference::Kind;
 
   Binder(std::string_view text, const Draft& draft, const queries::Context& context, std::string_view earlier)
-      : source_{text}, draft_{draft}, context_{context}, found_{*context.resolutions}, earlier_{earlier}, edits_{text} {}
+      : editor_{text, draft}, context_{context}, found_{*context.resolutions}, earlier_{earlier} {}
 
   /// The source differs from the text if names had to be rewritten. The offsets are those of the text all the same.
   sql::BoundText bind(const Node& root, std::string_view sql) {
@@ -58,13 +57,13 @@ class Binder {
       find_starred(root, false);
     visit(root, found_.sources > 1);
     add_implied();
-    return {edits_.apply(), std::move(references_)};
+    return {editor_.text(), std::move(references_)};
   }
 
  private:
   static constexpr size_t nowhere = std::string_view::npos;
 
-  size_t offset_of(const Node& node) const { return node.offset() == nowhere ? nowhere : draft_.original_offset(node.offset()); }
+  size_t offset_of(const Node& node) { return editor_.offset_of(node); }
 
   void find_anchors(std::string_view sql) {
     const sql::ParsedStatement s = sql::parse_statement(sql);
@@ -152,10 +151,10 @@ class Binder {
   void column(const Node& node, bool qualifies) {
     const auto found = found_.columns.find(&node);
     const size_t offset = offset_of(node), count = node["fields"].size();
-    if (found == found_.columns.end() || offset == nowhere || !seen_.insert(offset).second) return;
+    if (found == found_.columns.end() || offset == nowhere) return;
     const auto& [id, qualifier, is_row] = found->second;
-    if (count == 1 && qualifies && !is_row && !qualifier.empty()) edits_.insert(offset, shown_identifier(qualifier) + ".");
-    if (count > 2) edits_.replace(offset, tokens_[tokens_.index_at(offset) + 2 * (count - 2)].offset, "");
+    if (count == 1 && qualifies && !is_row && !qualifier.empty()) editor_.qualify(node, shown_identifier(qualifier));
+    if (count > 2) editor_.remove_qualifiers(node, count - 2);
     const auto origin = found_.origins.find(id);
     if (origin == found_.origins.end()) return;
     const auto& [source, table, name] = origin->second;
@@ -167,20 +166,14 @@ class Binder {
   }
 
   void fields(const Node& node) {
-    const Node* operand = &node["arg"];
-    size_t depth = 0;
-    for (; operand->is("A_Indirection"); operand = &(*operand)["arg"]) ++depth;
-    const auto [first, last] = offsets_within(*operand);
-    const std::vector<size_t> places = source_.indirection({draft_.original_offset(first), draft_.original_offset(last)}, depth);
+    const std::vector<size_t> offsets = editor_.offsets_of_steps(node);
     for (size_t i = 0; i < node["indirection"].size(); ++i) {
       const Node& step = node["indirection"].at(i);
       const auto found = found_.fields.find(&step);
       const auto record = found == found_.fields.end() ? std::nullopt : made_type(context_.schema, found->second);
       if (!record) continue;
       const std::string name{step.text()};
-      // A reference means the last part of the dotted name at its offset.
-      const bool has_place = i < places.size() && source_.last_of_name(places[i]) == places[i];
-      add(Use::column, record->name, name, name, has_place ? tokens_[places[i]].offset : nowhere);
+      add(Use::column, record->name, name, name, offsets[i]);
     }
   }
 
@@ -188,30 +181,21 @@ class Binder {
   void group_key(const Node& key, const Node& targets) {
     if (key["fields"].size() != 1 || found_.columns.contains(&key)) return;
     for (size_t i = 0; i < targets.size() && !targets.at(i)["val"]["indirection"].back().is("A_Star"); ++i)
-      if (targets.at(i)["name"].text() == key["fields"].at(0).text()) return replace_token(offset_of(key), std::to_string(i + 1));
-  }
-
-  void replace_token(size_t offset, std::string text) {
-    if (seen_.insert(offset).second) edits_.replace(offset, tokens_[tokens_.index_at(offset)].end(), std::move(text));
+      if (targets.at(i)["name"].text() == key["fields"].at(0).text()) return editor_.replace_name(key, std::to_string(i + 1));
   }
 
   void spell_casts(const Node& call) {
-    if (offset_of(call) == nowhere || !seen_.insert(offset_of(call)).second) return;
-    for (size_t i = 0; const Extent argument : source_.arguments(call, offset_of(call))) {
-      const auto cast = found_.casts.find(&call["args"].at(i++));
+    for (size_t i = 0; i < call["args"].size(); ++i) {
+      const auto cast = found_.casts.find(&call["args"].at(i));
       const std::string type = cast == found_.casts.end() ? "" : cast_target(cast->second, context_.schema);
-      if (type.empty()) continue;
-      edits_.insert(argument.begin, "(");
-      edits_.insert(argument.end, ")::" + type);
+      if (!type.empty()) editor_.cast_argument(call, i, type);
     }
   }
 
   void call(const Node& node) {
     const Node& names = node["funcname"];
     if (found_.calls.contains(&node)) spell_casts(node);
-    if (hides_behind_built_in(node, found_, context_.schema) && offset_of(node) != nowhere &&
-        qualified_.insert(offset_of(node)).second)
-      edits_.insert(offset_of(node), "public.");
+    if (hides_behind_built_in(node, found_, context_.schema)) editor_.qualify(node, "public");
     if (const auto found = found_.calls.find(&node); found != found_.calls.end())
       return add_object(found->second, offset_of(node), spelled_name(names));
     if (queries::names_relation_first(names.back().text())) name_in_literal(node["args"].at(0));
@@ -228,7 +212,7 @@ class Binder {
   void collation(const Node& node, const Node& names) {
     if (const auto* const found =
             find_created_collation(context_.schema, context_.path, names.at(names.size() - 2).text(), names.back().text()))
-      add_object(found->name, tokens_[tokens_.index_at(offset_of(node)) + 1].offset, spelled_name(names));
+      add_object(found->name, offset_of(node), spelled_name(names));
   }
 
   void name_in_literal(const Node& node) {
@@ -242,7 +226,7 @@ class Binder {
     for (const auto& literal : found_.literals) {
       if (literal.offset != node.offset() || literal.text != node["sval"].text()) continue;
       add_labels(literal, offset_of(node));
-      if (is_moment(literal.type)) fix_moment(literal, offset_of(node));
+      if (is_moment(literal.type)) fix_moment(literal, node);
     }
   }
 
@@ -255,14 +239,14 @@ class Binder {
   }
 
   /// Its zone, and the order of its day and month, may be the session's.
-  void fix_moment(const queries::Resolutions::Literal& literal, size_t offset) {
+  void fix_moment(const queries::Resolutions::Literal& literal, const Node& constant) {
     const auto fixed = fixed_moment_text(literal.text, literal.type, context_.zone);
     if (!fixed) return;
     const auto stored = take_value(literal.text, literal.type, Format::text, context_.zone);
     const bool differs = !earlier_.empty() && !earlier_.contains(std::get<std::string>(*stored));
     if (differs && !is_moment(literal.type)) return;  // the earlier SQL may have an array or a range in parts
     if (differs) queries::stop("22007", fmt::format("'{}' was read with another TimeZone or DateStyle", literal.text));
-    replace_token(offset, sql::quote_text(*fixed));
+    editor_.replace_string(constant, *fixed);
   }
 
   void add_implied() {
@@ -278,15 +262,10 @@ class Binder {
     for (const auto& literal : found_.literals) add_labels(literal, nowhere);
   }
 
-  const SourceText source_;
-  const Tokens& tokens_ = source_.tokens();
-  const Draft& draft_;
+  SourceEditor editor_;
   const queries::Context& context_;
   const queries::Resolutions& found_;
   const std::string_view earlier_;
-  sql::Edits edits_;
-  std::set<size_t> seen_;       // offsets: some nodes are in the tree twice
-  std::set<size_t> qualified_;  // the same of calls
   std::set<const Node*> aliased_;
   std::map<std::string, size_t> relation_anchors_;
   std::map<std::pair<std::string, std::string>, size_t> column_anchors_;
@@ -312,7 +291,7 @@ SqlResult<sql::BoundText> bound_draft(Draft& draft, const Reading& reading, cons
 SqlResult<sql::BoundText> bound_once(const Reading& reading, const WriteParts& write, std::string_view earlier) {
   Draft plain{reading.text}, respelled{reading.text};
   auto bound = bound_draft(plain, reading, write, earlier);
-  if (bound || !respelled.edit(respelled_tokens(reading.text, reading.schema))) return bound;
+  if (bound || !respelled.respell_tokens(reading.schema)) return bound;
   return bound_draft(respelled, reading, write, earlier);
 }
 

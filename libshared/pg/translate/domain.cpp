@@ -1,8 +1,8 @@
 #include "pg/translate/domain.hpp"
 
 #include "pg/parse/folding.hpp"
+#include "pg/parse/source_editor.hpp"
 #include "pg/parse/source_text.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
@@ -24,16 +24,13 @@ std::string Domain::as_array() const {
 }
 
 std::string Domain::expression(const Clause& clause, std::string_view column) const {
-  const SourceText source{definition};
-  sql::Edits edits{definition};
-  for (const size_t at : clause.values) edits.replace(at, source.tokens()[source.token_at(at)].end(), sql::quote_name(column));
-  return edits.apply(token_behind(definition, clause.body), clause.end);
-}
-
-/// `shift`: the offset of the definition in the tree's text.
-static void find_values(const Node& node, size_t shift, std::vector<size_t>& out) {
-  if (node["fields"].at(0).text() == "value") out.push_back(node.offset() - shift);
-  for (const Node& child : node) find_values(child, shift, out);
+  const std::string statement = "CREATE DOMAIN d AS t " + clause.text;
+  const Tree tree = Tree::of(statement).value();  // the grammar has taken the clause within the definition
+  const Node& said = tree.root()["constraints"].at(0)["raw_expr"];
+  SourceEditor editor{statement};
+  for (const Node* const one : nodes_with(said, "fields"))
+    if ((*one)["fields"].at(0).text() == "value") editor.replace_first_name(*one, sql::quote_name(column));
+  return editor.text_from(said);
 }
 
 std::vector<Domain::Clause> Domain::clauses() const {
@@ -49,11 +46,11 @@ std::vector<Domain::Clause> Domain::clauses() const {
     const size_t end = std::min({all.at(i + 1).offset(), collation > at ? collation : SIZE_MAX, head.size() + definition.size()});
     Clause one{std::string{all.at(i)["contype"].text()}, std::string{all.at(i)["conname"].text()}, begin, begin,
                end - head.size()};
-    if (!one.name.empty()) one.body = token_behind(definition, begin, 2);
+    if (!one.name.empty())
+      one.body = token_behind(definition, SourceText{definition}.behind_name(token_behind(definition, begin)), 0);
     else if (one.kind == "CONSTR_CHECK") one.name = usual;
     for (int number = 1; !one.name.empty() && std::ranges::count(out, one.name, &Clause::name) > 0; ++number)
       one.name = usual + std::to_string(number);
-    find_values(all.at(i), head.size(), one.values);
     one.text = definition.substr(one.body, one.end - one.body);
     out.push_back(std::move(one));
   }

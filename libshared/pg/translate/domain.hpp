@@ -27,8 +27,7 @@ struct Domain {
     size_t begin = 0;
     size_t body = 0;  // behind CONSTRAINT and the name
     size_t end = 0;
-    std::vector<size_t> values = {};  // where it says VALUE
-    std::string text = {};            // from `body` to `end`
+    std::string text = {};  // from `body` to `end`
   };
   std::vector<Clause> clauses() const;
   /// Returns a definition with the same type and collation, and the names and texts of these clauses. It spells the name of each

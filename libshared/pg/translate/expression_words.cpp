@@ -4,11 +4,9 @@
 
 #include "pg/parse/folding.hpp"
 #include "pg/parse/parameters.hpp"
-#include "pg/parse/scan.hpp"
-#include "pg/parse/source_text.hpp"
+#include "pg/parse/source_editor.hpp"
 #include "pg/parse/tree.hpp"
 #include "pg/type/identifier.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/rewrite/rewriter.hpp"
@@ -16,18 +14,18 @@
 #include "sql/schema_text/expression_text.hpp"
 #include "sql/schema_text/flat_comments.hpp"
 #include "sql/schema_text/source_columns.hpp"
+#include "sql/tree/replacements.hpp"
 
 namespace ddb::pg {
 
 namespace {
 
 /// Puts numbers in place of the columns that a tree names.
-void number_columns(const Node& root, const SourceText& source, const std::vector<const sql::Column*>& columns,
-                    sql::Edits& edits) {
+void number_columns(const Node& root, const std::vector<const sql::Column*>& columns, SourceEditor& editor) {
   for (const Node* const node : nodes_with(root, "fields")) {
     const auto is_it = [&](const sql::Column* one) { return sql::same_name(one->name, (*node)["fields"].back().text()); };
     if (const auto found = std::ranges::find_if(columns, is_it); found != columns.end())
-      edits.replace(node->offset(), source.behind_name(node->offset()), "$" + std::to_string(found - columns.begin() + 1));
+      editor.replace_name(*node, "$" + std::to_string(found - columns.begin() + 1));
   }
 }
 
@@ -84,9 +82,9 @@ std::string with_words(std::string_view sql, std::string_view words, const sql::
   if (sql::parse_statement(sql).tokens.size() < 2) return std::string{sql};  // a column or a constant speaks for itself
   constexpr std::string_view select = "SELECT ";
   const std::string query = std::string{select}.append(words);
-  sql::Edits edits{query};
-  if (const auto tree = Tree::of(query)) number_columns(tree->root(), SourceText{query}, sql::source_columns(sql, table), edits);
-  return sql::with_source(sql, edits.apply(select.size(), query.size()));
+  SourceEditor editor{query};
+  if (const auto tree = Tree::of(query)) number_columns(tree->root(), sql::source_columns(sql, table), editor);
+  return sql::with_source(sql, editor.text().substr(select.size()));
 }
 
 std::optional<std::string> kept_words(std::string_view sql, const sql::Table& table) {
@@ -101,13 +99,13 @@ std::string in_postgres_words(std::string_view expression, bool keeps_tree) {
   constexpr std::string_view select = "SELECT ";  // without it, replace(...) would begin a statement
   const std::string query = std::string{select}.append(sql::with_flat_comments(expression));
   const sql::ParsedStatement s = sql::parse_statement(query);
-  sql::Edits edits{query};
-  const auto replace = [&](size_t i, std::string text) { edits.replace(s.tokens[i].offset, s.tokens[i].end(), std::move(text)); };
+  sql::Replacements changes{s};
+  const auto replace = [&](size_t token, std::string text) { changes.respell(token, {.text = std::move(text)}); };
   for (const sql::SyntaxNode& node : s.tree().nodes()) {
     const size_t word = node.token;
     if (const sql::SyntaxNode* const inner = json_type_within(s, &node)) {
-      edits.replace(s.tokens[word].offset, s.tokens[inner->token].end(), "jsonb_typeof");
-      edits.replace(s.tokens[inner->span.last - 1].end(), s.tokens[node.span.last - 1].end(), "");
+      changes.rename_function(*inner, "jsonb_typeof");
+      changes.replace(node, changes.of(*inner));
     }
     if (keeps_tree && node.is(sql::NodeKind::call) && s.is_any(word, {"char", "time"}))
       replace(word, sql::quote_name(s.at(word)));
@@ -116,19 +114,20 @@ std::string in_postgres_words(std::string_view expression, bool keeps_tree) {
     if (!node.is(sql::NodeKind::binary)) continue;
     // No label lies below the first, so the value is compared with itself: that gives NULL for NULL too.
     if (query.substr(0, s.tokens[node.span.last - 1].end()).ends_with(sql::ordered_labels({})) &&
-        node[1].is(sql::NodeKind::literal))
-      edits.replace(s.tokens[word].offset, s.tokens[node.span.last - 1].end(),
-                    (s.symbol(word, "=") ? "<> " : "= ") + std::string{s.cut(node[0].span)});
+        node[1].is(sql::NodeKind::literal)) {
+      replace(word, s.symbol(word, "=") ? "<>" : "=");
+      changes.splice(node, {word + 1, node.span.last}, {{.child = sql::Subtree{s, node[0]}}});
+    }
     if (keeps_tree && s.symbol(word, "||")) replace(word, " " + std::string{sqlite_concatenation} + " ");
     if (s.is(word, "LIKE")) replace(word, "ILIKE");
-    if (s.is(word, "REGEXP") && node.is_negated()) replace(word - 1, "!~");
-    if (s.is(word, "REGEXP")) replace(word, node.is_negated() ? "" : "~");
+    if (s.is(word, "REGEXP") && node.is_negated()) replace(word - 1, "!~ "), changes.splice(node, {word, word + 1});
+    else if (s.is(word, "REGEXP")) replace(word, "~");
     const size_t pattern = (node[1].is(sql::NodeKind::cast) ? node[1][0] : node[1]).span.first;
     const bool has_pattern = s.is(word, "GLOB") && s.tokens[pattern].kind == sql::TokenKind::string;
     if (const auto like = has_pattern ? like_pattern(s.name(pattern)) : std::nullopt)
       replace(word, "LIKE"), replace(pattern, sql::quote_text(*like));
   }
-  return with_double_quotes(edits.apply(select.size(), query.size()));
+  return with_double_quotes(changes.text().substr(select.size()));
 }
 
 std::string with_default_source(std::string_view sql, std::string_view words) {

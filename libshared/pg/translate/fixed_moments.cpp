@@ -1,9 +1,7 @@
 #include "pg/translate/fixed_moments.hpp"
 
-#include <map>
-#include <set>
+#include <ranges>
 
-#include "pg/parse/scan.hpp"
 #include "pg/query/bind/resolutions.hpp"
 #include "pg/query/parts.hpp"
 #include "pg/translate/binding.hpp"
@@ -44,7 +42,7 @@ std::optional<std::string> fixed_moment_text(const std::string& literal, uint32_
 }
 
 void fix_moments(const Reading& reading, const Node& expression, const sql::Table& table, const std::vector<std::string>& rows,
-                 sql::Edits& edits, const sql::Column* column) {
+                 SourceEditor& editor, const sql::Column* column) {
   const std::vector<const Node*> constants = nodes_with(expression, "sval");
   const std::vector<const Node*> calls = nodes_with(expression, "funcname");
   if (constants.empty() && (calls.empty() || reading.schema.routines.empty())) return;
@@ -56,25 +54,21 @@ void fix_moments(const Reading& reading, const Node& expression, const sql::Tabl
     queries::bind_part(expression, reading.text.size(), context, std::move(site));
   });
   if (!bound) return;
-  std::set<size_t> hidden;
   for (const Node* const call : calls)
-    if (hides_behind_built_in(*call, found, reading.schema) && hidden.insert(call->offset()).second)
-      edits.insert(call->offset(), "public.");
-  std::map<size_t, std::string> fixed;  // by offset, because some nodes are bound twice
-  for (const auto& literal : found.literals)
-    for (const Node* const constant : constants)  // others are those of views and functions
+    if (hides_behind_built_in(*call, found, reading.schema)) editor.qualify(*call, "public");
+  for (const auto& literal : std::views::reverse(found.literals))  // of a node that is bound twice, the last type counts
+    for (const Node* const constant : constants)                   // other literals are those of views and functions
       if (constant->offset() == literal.offset && (*constant)["sval"].text() == literal.text)
-        if (auto text = fixed_moment_text(literal.text, literal.type, reading.zone)) fixed[literal.offset] = *std::move(text);
-  for (const auto& [offset, text] : fixed)
-    edits.replace(offset, offset + first_token(reading.text.substr(offset)).end(), sql::quote_text(text));
+        if (const auto text = fixed_moment_text(literal.text, literal.type, reading.zone))
+          editor.replace_string(*constant, *text);
 }
 
-void fix_moments_of_domain(const Reading& reading, const Node& expression, std::string_view type, sql::Edits& edits) {
+void fix_moments_of_domain(const Reading& reading, const Node& expression, std::string_view type, SourceEditor& editor) {
   sql::Table table;
   sql::Column& value = table.columns.emplace_back();
   value.id = 1, value.name = "value", value.type = as_declared(type_of(type_written(reading.schema, type).oid).name);
   const bool is_default = nodes_with(expression, "fields").empty() && is_moment(declared_type(value.type).oid);
-  fix_moments(reading, expression, table, {""}, edits, is_default ? &value : nullptr);
+  fix_moments(reading, expression, table, {""}, editor, is_default ? &value : nullptr);
 }
 
 }  // namespace ddb::pg

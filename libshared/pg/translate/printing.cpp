@@ -9,7 +9,9 @@
 
 #include "pg/parse/respelling.hpp"
 #include "pg/parse/scan.hpp"
+#include "pg/parse/source_editor.hpp"
 #include "pg/parse/source_text.hpp"
+#include "pg/parse/token_map.hpp"
 #include "pg/query/bind/result_name.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/translate/binding.hpp"
@@ -18,7 +20,6 @@
 #include "pg/type/identifier.hpp"
 #include "pg/type/list_text.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/view_text.hpp"
 
@@ -43,10 +44,10 @@ class BoundPrinter {
     if (fixed_sources_.contains(sql::to_lower(row_name_))) row_name_.clear();  // ../depend/policy_meanings.hpp judges that
     if (tree && !row_name_.empty()) make_way(tree->root());
     if (tree) keep_names(names_results ? tree->root() : tree->root()["targetList"].at(0)["val"]);
-    sql::Edits edits{text_.source};
-    for (const auto& [token, text] : replaced_)
-      if (token < tokens_.last()) edits.replace(tokens_[token].offset, tokens_[token].end(), text);
-    return edits.apply();
+    return map_tokens(text_.source, tokens_, [&](const Token& token, std::string_view spelling) {
+      const auto found = replaced_.find(tokens_.index_at(token.offset));
+      return found == replaced_.end() || spelling.empty() ? Respelled{} : found->second;
+    });
   }
 
  private:
@@ -243,15 +244,11 @@ std::optional<std::string> with_result_names(const std::string& query, const std
   if (!tree || !std::ranges::all_of(tree->root(), is_plain)) return std::nullopt;
   const Node& results = tree->root()["targetList"];
   if (results.size() != names.size() || !tree->root()["fromClause"]) return std::nullopt;
-  const SourceText source{query};
-  sql::Edits edits{query};
-  for (size_t i = 0; i < names.size(); ++i) {
-    const Node& result = results.at(i);
-    const Token& last = source.tokens()[source.last_of_result(source.token_at(result.offset()))];
-    if (result["name"]) edits.replace(last.offset, last.end(), shown_identifier(names[i]));
-    else if (queries::result_name(result["val"]) != names[i]) edits.insert(last.end(), " AS " + shown_identifier(names[i]));
-  }
-  return edits.apply();
+  SourceEditor editor{query};
+  for (size_t i = 0; i < names.size(); ++i)
+    if (const Node& result = results.at(i); result["name"] || queries::result_name(result["val"]) != names[i])
+      editor.set_alias(result, shown_identifier(names[i]));
+  return editor.text();
 }
 
 }  // namespace ddb::pg

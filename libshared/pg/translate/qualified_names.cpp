@@ -2,11 +2,10 @@
 
 #include <algorithm>
 #include <functional>
-#include <map>
 
 #include "pg/parse/folding.hpp"
 #include "pg/parse/respelling.hpp"
-#include "pg/parse/scan.hpp"
+#include "pg/parse/source_editor.hpp"
 #include "pg/query/bind/context.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/translate/binding.hpp"
@@ -46,7 +45,7 @@ void find_mentions(const Node& node, std::vector<std::string_view>& parts, const
   if (node.member() == "typeName" || node.member() == "argType") of_list(Mention::Of::type, node["names"]);
   if (node.is("ColumnRef") && node["fields"].size() == 3) visit({Mention::Of::column, node, node["fields"].at(0).text(), ""});
   if (node["typeName"]["names"].back().text() == "regclass") of_literal(node["arg"]);
-  if (node["collname"]) of_list(Mention::Of::collation, node["collname"]);  // its offset is that of COLLATE
+  if (node["collname"]) of_list(Mention::Of::collation, node["collname"]);
   if (node.is("FuncCall")) {
     of_list(Mention::Of::function, node["funcname"]);
     if (queries::names_relation_first(node["funcname"].back().text())) of_literal(node["args"].at(0));
@@ -60,29 +59,16 @@ void find_mentions(const Node& node, std::vector<std::string_view>& parts, const
   parts.resize(visible);
 }
 
-/// The same with the place of each in `text`, which may be in either dialect. False: the grammar refuses it.
-bool find_mentions(std::string_view text, const sql::Schema& schema, const std::function<void(const Mention&, size_t)>& visit) {
+/// A text in either dialect with the changes that `change` makes for its mentions. nullopt: the grammar refuses it.
+std::optional<std::string> with_mentions_changed(std::string_view text, const sql::Schema& schema,
+                                                 const std::function<void(const Mention&, SourceEditor&)>& change) {
   Draft draft{text};
   const auto tree = draft.parsed(schema);
+  if (!tree) return std::nullopt;
+  SourceEditor editor{text, draft};
   std::vector<std::string_view> parts;
-  std::vector<size_t> seen;  // some nodes are in the tree twice
-  if (tree)
-    find_mentions(tree->root(), parts, [&](const Mention& one) {
-      const size_t offset = one.node.offset();
-      if (offset == std::string_view::npos || std::ranges::count(seen, offset) > 0) return;
-      seen.push_back(offset);
-      visit(one, draft.original_offset(offset));
-    });
-  return tree.has_value();
-}
-
-/// Where the alias belongs of a relation whose name has the tokens from `first` to `last`. nullopt: it follows TABLE, and takes none.
-std::optional<size_t> place_of_alias(const Tokens& tokens, size_t first, size_t last) {
-  const bool is_enclosed = first > 1 && tokens.is(first - 1, "(") && tokens.is(first - 2, "ONLY");
-  if (is_enclosed) --first;
-  if (first > 0 && tokens.is(first - 1, "ONLY")) --first;
-  if (first > 0 && tokens.is(first - 1, "TABLE")) return std::nullopt;
-  return tokens[is_enclosed || tokens.is(last + 1, "*") ? last + 1 : last].end();
+  find_mentions(tree->root(), parts, [&](const Mention& one) { change(one, editor); });
+  return editor.text();
 }
 
 bool means_built_in(std::string_view name, const std::string& namesake, const TranslatedText& translated) {
@@ -92,8 +78,7 @@ bool means_built_in(std::string_view name, const std::string& namesake, const Tr
 }
 
 /// A type of the user's gets its own spelling, and its schema unless `path` finds it.
-void show_type(const Mention& one, size_t begin, std::string_view text, const sql::Schema& schema,
-               const std::vector<std::string>& path, sql::Edits& edits) {
+void show_type(const Mention& one, const sql::Schema& schema, const std::vector<std::string>& path, SourceEditor& editor) {
   const std::string written = one.space.empty() ? std::string{one.name} : sql::stored_name_of(schema, {one.space, one.name}),
                     stored = sql::stored_spelling(schema, written);
   if (stored.empty() || (is_type(written) && !made_type(schema, stored))) return;
@@ -101,31 +86,24 @@ void show_type(const Mention& one, size_t begin, std::string_view text, const sq
   if (one.space.empty() && schema.find_table(stored) != nullptr && checked_type(one.name) != oid::unknown) return;
   const Place place = place_of(schema, stored);
   const bool is_found = std::ranges::count(path, place.schema) > 0 && shown_name(schema, stored, path) == place.name;
-  edits.replace(begin, SourceText{text}.behind_name(begin), shown_place(place, !is_found));
+  editor.replace_name(one.node, shown_place(place, !is_found));
 }
 
 }  // namespace
 
-std::optional<sql::Edits> qualified_names(std::string_view statement, const sql::Schema& schema,
-                                          const std::vector<std::string>& path, Spelling spelling,
-                                          const TranslatedText& translated) {
+std::string qualified_names(std::string_view statement, const sql::Schema& schema, const std::vector<std::string>& path,
+                            Spelling spelling, const TranslatedText& translated) {
   const queries::Context names{.schema = schema, .path = path};
-  const SourceText source{statement};
-  const Tokens& tokens = source.tokens();
-  sql::Edits edits{statement};
-  find_mentions(statement, schema, [&](const Mention& one, size_t offset) {
-    const size_t first = tokens.index_at(offset);
-    const size_t last = first + (one.space.empty() ? 0 : 2);
+  const auto qualify = [&](const Mention& one, SourceEditor& editor) {
     if (one.kind == Mention::Of::column) {
-      if (find_namespace(schema, one.space) != nullptr) edits.replace(offset, tokens[last].offset, "");
+      if (find_namespace(schema, one.space) != nullptr) editor.remove_qualifiers(one.node);
     } else if (one.kind == Mention::Of::collation) {
       const auto* const found = one.space.empty() ? find_created_collation(schema, path, "", one.name) : nullptr;
       if (found != nullptr && found->identity.schema != "public")
-        edits.insert(tokens[first + 1].offset, sql::quote_name(found->identity.schema) + ".");
+        editor.qualify(one.node, sql::quote_name(found->identity.schema));
     } else if (one.kind == Mention::Of::literal) {
-      if (const std::string stored = names.stored_text(one.name); stored != one.name)
-        edits.replace(offset, tokens[first].end(), sql::quote_text(stored));
-    } else if (sql::same_name(tokens.name(last), one.name)) {
+      if (const std::string stored = names.stored_text(one.name); stored != one.name) editor.replace_string(one.node, stored);
+    } else if (editor.spells(one.node, one.space, one.name)) {
       const NameResolver resolver{schema, names.path};
       std::string stored =
           one.kind == Mention::Of::relation ? resolver.relation(one.space, one.name) : resolver.type(one.space, one.name);
@@ -133,19 +111,16 @@ std::optional<sql::Edits> qualified_names(std::string_view statement, const sql:
         stored = routine_name(one.node["funcname"], schema, path);
       const std::string_view space = place_of(schema, stored).schema;
       if (space == temporary_schema && one.kind == Mention::Of::relation && one.space.empty() && stored != one.name)
-        edits.insert(offset, std::string{temporary_prefix});
+        editor.qualify(one.node, "pg_temp");
       if (stored == one.name || (space == "public" && !sql::is_twin(stored)) || space == temporary_schema) return;
       if (one.kind == Mention::Of::function && one.space.empty() && means_built_in(one.name, stored, translated)) return;
       if (one.kind == Mention::Of::type && schema.find_object(stored) == nullptr && schema.find_table(stored) == nullptr) return;
-      const bool needs_alias = one.kind == Mention::Of::relation && !one.node["alias"];
-      const std::optional<size_t> alias = needs_alias ? place_of_alias(tokens, first, last) : std::nullopt;
-      const size_t end = tokens[last].end();
       std::string name = spelling == Spelling::stored ? sql::quote_name(stored) : shown_place(place_of(schema, stored), true);
-      if (alias) name.append(statement.substr(end, *alias - end)).append(" AS " + sql::quote_name(one.name));
-      edits.replace(offset, alias.value_or(end), std::move(name));
+      if (one.kind == Mention::Of::relation) editor.rename_relation(one.node, std::move(name), sql::quote_name(one.name));
+      else editor.replace_name(one.node, std::move(name));
     }
-  });
-  return edits.empty() ? std::nullopt : std::optional{std::move(edits)};
+  };
+  return with_mentions_changed(statement, schema, qualify).value_or(std::string{statement});
 }
 
 std::string shown_definition(std::string_view sql, const sql::Schema& schema) {
@@ -156,24 +131,19 @@ std::string shown_definition(std::string_view sql, const sql::Schema& schema) {
     Draft draft{statement};
     const auto tree = draft.parsed(schema);
     if (!tree) continue;
-    std::map<size_t, std::string_view> objects;  // by their offsets
+    SourceEditor editor{statement, draft};
     for (const std::string_view member : {"relname", "names", "funcname", "fields"})
       for (const Node* const node : nodes_with(tree->root(), member)) {
         const Node& names = (*node)[member];
         const std::string_view name = member == "relname" ? names.text() : names.at(0).text();
         const bool exists = member == "funcname" || schema.find_table(name) != nullptr || schema.find_object(name) != nullptr;
         const bool is_unqualified = member == "fields" ? names.size() == 2 : names.size() < 2 && !(*node)["schemaname"];
-        if (exists && is_unqualified && place_of(schema, name).name != name)
-          objects[draft.original_offset(node->offset())] = name;
+        const Place place = place_of(schema, name);
+        if (!exists || !is_unqualified || place.name == name) continue;
+        const bool is_found = place.schema == "public" && place_of(schema, place.name).schema == "public";
+        editor.replace_first_name(*node, shown_place(place, !is_found));
       }
-    sql::Edits edits{statement};
-    for (const auto& [offset, name] : objects) {
-      const Place place = place_of(schema, name);
-      const bool is_found = place.schema == "public" && place_of(schema, place.name).schema == "public";
-      edits.replace(offset, offset + first_token(std::string_view{statement}.substr(offset)).end(),
-                    shown_place(place, !is_found));
-    }
-    return edits.apply().substr(head.size());
+    return editor.text().substr(head.size());
   }
   return plain;
 }
@@ -186,56 +156,48 @@ std::string shown_to(std::string_view definition, const sql::Schema& schema, con
                        sql::find_sequence(schema, sql::quote_name(name));
     return known && place_of(schema, name).schema == "public";
   };
-  sql::Edits edits{definition};
-  for (const std::string_view head : {"", "SELECT ", "ALTER TABLE public.t ADD "}) {
-    const auto visit = [&](const Mention& one, size_t offset) {
-      const bool keeps_schema = one.node.member() == "relation" && !one.space.empty();  // as that of an index or a trigger
-      if (offset < head.size() || keeps_schema) return;
-      const size_t begin = offset - head.size();
-      if (one.kind == Mention::Of::function) {
-        if (const Place place = place_of(schema, one.name); one.space.empty() && place.name != one.name)  // a stored name
-          return edits.replace(begin, begin + first_token(definition.substr(begin)).end(), shown_place(place, true));
-        static constexpr std::array<std::string_view, 5> of_pgcrypto{"crypt", "digest", "gen_random_bytes", "gen_salt", "hmac"};
-        const bool is_users =
-            queries::signatures_of(one.name).empty() && !routines_named(one.node["funcname"], schema, std::nullopt).empty();
-        if ((is_users || std::ranges::count(of_pgcrypto, one.name) > 0) && one.space.empty() && !has_public)
-          edits.insert(begin, "public.");
-        return;
-      }
-      if (one.kind == Mention::Of::collation) {
-        if (one.space.empty() && !has_public && find_created_collation(schema, {}, "", one.name) != nullptr)
-          edits.insert(token_behind(definition, begin), "public.");
-        return;
-      }
-      if (one.kind == Mention::Of::type) return show_type(one, begin, definition, schema, path, edits);
-      if (one.kind == Mention::Of::relation && !one.space.empty() && one.space != "public" &&
-          shown_name(schema, sql::stored_name_of(schema, {one.space, one.name}), path) == one.name)
-        edits.replace(begin, token_behind(definition, begin, 2), "");
-      if (one.kind == Mention::Of::literal && !WrittenName::of(one.name).schema.empty()) return;
-      if (const std::string name = sql::unquote(one.name);
-          one.kind == Mention::Of::literal && name != one.name && place_of(schema, name).name != name)
-        return edits.replace(begin, begin + first_token(definition.substr(begin)).end(),
-                             sql::quote_text(shown_place(place_of(schema, name), true)));
-      if (!one.space.empty() || has_public) return;
-      const bool is_literal = one.kind == Mention::Of::literal;
-      if (is_literal ? definition[begin] == '\'' && lies_there(sql::unquote(one.name)) : lies_there(std::string{one.name}))
-        edits.insert(begin + (is_literal ? 1 : 0), "public.");
-    };
-    if (find_mentions(std::string{head}.append(definition), schema, visit)) break;
-  }
-  return edits.apply();
+  const auto show = [&](const Mention& one, SourceEditor& editor) {
+    if (one.node.member() == "relation" && !one.space.empty()) return;  // that of an index or a trigger keeps its schema
+    if (one.kind == Mention::Of::function) {
+      if (const Place place = place_of(schema, one.name); one.space.empty() && place.name != one.name)  // a stored name
+        return editor.replace_name(one.node, shown_place(place, true));
+      static constexpr std::array<std::string_view, 5> of_pgcrypto{"crypt", "digest", "gen_random_bytes", "gen_salt", "hmac"};
+      const bool is_users =
+          queries::signatures_of(one.name).empty() && !routines_named(one.node["funcname"], schema, std::nullopt).empty();
+      if ((is_users || std::ranges::count(of_pgcrypto, one.name) > 0) && one.space.empty() && !has_public)
+        editor.qualify(one.node, "public");
+    } else if (one.kind == Mention::Of::collation) {
+      if (one.space.empty() && !has_public && find_created_collation(schema, {}, "", one.name) != nullptr)
+        editor.qualify(one.node, "public");
+    } else if (one.kind == Mention::Of::type) {
+      show_type(one, schema, path, editor);
+    } else if (one.kind == Mention::Of::literal && WrittenName::of(one.name).schema.empty()) {
+      const std::string name = sql::unquote(one.name);
+      if (const Place place = place_of(schema, name); name != one.name && place.name != name)
+        editor.replace_string(one.node, shown_place(place, true));
+      else if (!has_public && lies_there(name)) editor.replace_string(one.node, "public." + std::string{one.name});
+    } else if (one.kind == Mention::Of::relation && one.space.empty()) {
+      if (!has_public && lies_there(std::string{one.name})) editor.qualify(one.node, "public");
+    } else if (one.kind == Mention::Of::relation && one.space != "public") {
+      if (shown_name(schema, sql::stored_name_of(schema, {one.space, one.name}), path) == one.name)
+        editor.remove_qualifiers(one.node);
+    }
+  };
+  for (const std::string_view head : {"", "SELECT ", "ALTER TABLE public.t ADD "})
+    if (const auto shown = with_mentions_changed(std::string{head}.append(definition), schema, show))
+      return shown->substr(head.size());
+  return std::string{definition};
 }
 
 std::string with_relation_bound(std::string_view query, std::string_view name, const sql::Schema& schema,
                                 std::string_view stored) {
   const bool is_stored = !sql::stored_spelling(schema, stored).empty();
   if (!is_stored && find_system_relation(name) == nullptr) return std::string{query};
-  sql::Edits edits{query};
-  find_mentions(query, schema, [&](const Mention& one, size_t offset) {
+  const auto bind = [&](const Mention& one, SourceEditor& editor) {
     if (one.kind == Mention::Of::relation && one.space.empty() && one.name == name)
-      edits.insert(offset, is_stored ? sql::quote_name(place_of(schema, stored).schema) + "." : "pg_catalog.");
-  });
-  return edits.apply();
+      editor.qualify(one.node, is_stored ? sql::quote_name(place_of(schema, stored).schema) : "pg_catalog");
+  };
+  return with_mentions_changed(query, schema, bind).value_or(std::string{query});
 }
 
 }  // namespace ddb::pg

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "pg/translate/printing.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/rewrite/rewriter.hpp"
 
@@ -18,11 +17,10 @@ namespace ddb::pg {
 using TranslatedText = std::function<std::optional<std::string>()>;
 
 /// In a query or a change, what lies in a schema beside public gets its stored name (namespaces.hpp): shop.item, or item where `path` has
-/// shop, becomes "shop.item" AS "item". nullopt: nothing changes, or the grammar refuses the text.
+/// shop, becomes "shop.item" AS "item". A text that the grammar refuses stays as it is.
 /// `translated` is asked whether a call means a built-in function or a user's namesake.
-std::optional<sql::Edits> qualified_names(std::string_view statement, const sql::Schema& schema,
-                                          const std::vector<std::string>& path, Spelling spelling = Spelling::stored,
-                                          const TranslatedText& translated = {});
+std::string qualified_names(std::string_view statement, const sql::Schema& schema, const std::vector<std::string>& path,
+                            Spelling spelling = Spelling::stored, const TranslatedText& translated = {});
 
 /// A statement or an expression for clients that read it: with double quotes, and with the own names of objects for their stored ones.
 std::string shown_definition(std::string_view sql, const sql::Schema& schema);

@@ -12,6 +12,7 @@
 #include "pg/parse/list_parts.hpp"
 #include "pg/parse/respelling.hpp"
 #include "pg/parse/scan.hpp"
+#include "pg/parse/source_editor.hpp"
 #include "pg/query/tree/complexity.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/translate/binding.hpp"
@@ -24,7 +25,6 @@
 #include "pg/type/namespaces.hpp"
 #include "sql/bind/effects.hpp"
 #include "sql/bind/relation_names.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/schema_text/flat_comments.hpp"
@@ -94,6 +94,13 @@ void keep_bound_callees(std::vector<queries::Callee>& found, const Node& names, 
     std::erase_if(found, is_other);
 }
 
+/// `stars`: as Written has them. It also has those in the bodies of functions, which are no nodes of this tree.
+std::string with_stars_listed(SourceEditor editor, const Node& root, const std::map<size_t, std::string>& stars) {
+  for (const Node* const column : nodes_with(root, "fields"))
+    if (const auto listed = stars.find(column->offset()); listed != stars.end()) editor.replace_star(*column, listed->second);
+  return editor.text();
+}
+
 /// For one statement, and the views that it reads.
 class QueryReader {
  public:
@@ -106,6 +113,12 @@ class QueryReader {
     if (written || !written.error().sqlstate.starts_with("42") || sql::equal_nocase(verb_of(reading.text), "MERGE"))
       return written;
     return in_dialect(reading, view, std::move(written.error()), parsed);
+  }
+
+  SqlResult<ViewQuery> read_view(const Reading& reading) {
+    auto written = read(reading, true);
+    if (!written) return std::unexpected(std::move(written.error()));
+    return ViewQuery{*std::move(written), listed_.value_or(std::string{reading.text})};
   }
 
   queries::Context context(const Reading& reading, bool view, queries::Stored stored = queries::Stored::no) {
@@ -151,26 +164,21 @@ class QueryReader {
     if (!tree) return draft.placed(tree.error());
     auto written = queries::write_statement(tree->root(), draft.text().size(), context(reading, view));
     if (!written) return draft.placed(std::move(written.error().error));
-    for (auto& [offset, columns] : std::exchange(written->stars, {}))
-      if (offset != std::string_view::npos) written->stars.emplace(draft.original_offset(offset), std::move(columns));
+    if (view && depth_ == 0) listed_ = with_stars_listed({reading.text, draft}, tree->root(), written->stars);
     return *std::move(written);
   }
 
   /// `error`: why PostgreSQL refuses it. `parsed`: its grammar does not.
   SqlResult<Written> in_dialect(const Reading& reading, bool view, SqlError error, bool parsed) {
-    Draft draft{reading.text};
-    const auto past = sql::find_as_of(sql::parse_statement(reading.text));
-    if (past) {
-      sql::Edits without{reading.text};
-      without.replace(past->offset, past->offset + past->size, "");
-      draft.edit(std::move(without));
-    }
-    // To the grammar ==, ` and ?1 are operators.
-    draft.edit(respelled_tokens(draft.text(), reading.schema));
-    if (draft.is_edited() || !parsed) {
+    const sql::ParsedStatement said = sql::parse_statement(reading.text);
+    const auto past = sql::find_as_of(said);
+    const std::string present = past ? sql::without(said, *past) : std::string{reading.text};
+    Draft draft{present};
+    draft.respell_tokens(reading.schema);  // to the grammar ==, ` and ?1 are operators
+    if (past || draft.is_edited() || !parsed) {
       auto tree = draft.parsed(reading.schema);
       parsed = parsed || tree;
-      const bool tells_more = tree.has_value() || (draft.is_edited() && !parsed);
+      const bool tells_more = tree.has_value() || ((past || draft.is_edited()) && !parsed);
       auto written = write(reading, draft, std::move(tree), view);
       if (written && past) {
         written->as_of = fmt::format(" {}", reading.text.substr(past->offset, past->size));
@@ -348,7 +356,8 @@ class QueryReader {
   std::map<uint64_t, std::vector<NamedKind>> views_;
   std::map<uint64_t, sql::StatementEffects> effects_;
   std::map<uint64_t, queries::ViewLocks> locks_;
-  size_t depth_ = 0;  // of views
+  std::optional<std::string> listed_;  // the text of the outermost view without its stars, if that has a tree
+  size_t depth_ = 0;                   // of views
   bool keeps_trees_ = false;
   queries::StackGauge stack_;
 };
@@ -360,11 +369,13 @@ bool is_query(std::string_view statement) {
                                        "EXPLAIN", "CALL", "MERGE"});
 }
 
-SqlResult<Written> read_query(const Reading& reading, SqlResult<Tree> tree, bool view) {
-  return QueryReader{}.read(reading, std::move(tree), view);
+SqlResult<Written> read_query(const Reading& reading, SqlResult<Tree> tree) {
+  return QueryReader{}.read(reading, std::move(tree), false);
 }
 
 SqlResult<Written> read_query(const Reading& reading) { return read_query(reading, Tree::of(reading.text)); }
+
+SqlResult<ViewQuery> read_view_query(const Reading& reading) { return QueryReader{}.read_view(reading); }
 
 SqlResult<void> Reading::with_context(const std::function<void(const queries::Context&)>& write) const try {
   QueryReader reader;

@@ -1,11 +1,9 @@
 #include "pg/translate/view_source.hpp"
 
 #include <algorithm>
-#include <cctype>
 
 #include "pg/parse/respelling.hpp"
 #include "pg/parse/scan.hpp"
-#include "pg/parse/source_text.hpp"
 #include "pg/translate/binding.hpp"
 #include "pg/translate/printing.hpp"
 #include "pg/translate/qualified_names.hpp"
@@ -13,43 +11,25 @@
 #include "pg/translate/temporary_names.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/list_text.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/schema_text/flat_comments.hpp"
 #include "sql/schema_text/old_definitions.hpp"
 
 namespace ddb::pg {
 
-namespace {
-
-/// One that stands in the body of a function is not in the query.
-std::string with_stars_listed(const std::string& query, const std::map<size_t, std::string>& stars) {
-  const SourceText source{query};
-  sql::Edits edits{query};
-  for (const auto& [offset, columns] : stars) {
-    if (source.at(source.last_of_name(source.token_at(offset))) != "*") continue;
-    const size_t end = source.behind_name(offset);
-    const auto gap = [&](size_t place) {
-      return place < query.size() && std::isalpha(static_cast<unsigned char>(query[place])) != 0 ? " " : "";
-    };
-    edits.replace(offset, end, gap(offset - 1) + columns + gap(end));  // SELECT*FROM
-  }
-  return edits.apply();
-}
-
-}  // namespace
-
 SqlResult<StoredQuery> stored_query(const std::string& query, Reading reading, bool of_view) {
   if (const Token first = first_token(query); of_view && sql::equal_nocase(query.substr(first.offset, first.size), "TABLE"))
     return stored_query("SELECT * FROM" + query.substr(first.end()), std::move(reading), true);
   reading.text = query;
-  auto written = read_query(reading, Tree::of(query), of_view);
-  if (!written) return std::unexpected(std::move(written.error()));
-  const std::string source = with_stars_listed(query, written->stars);
-  const auto translated = [&] { return std::optional{written->sql}; };
-  auto names = of_view && reading.path ? qualified_names(source, reading.schema, *reading.path, Spelling::stored, translated)
-                                       : std::nullopt;
-  return StoredQuery{names ? names->apply() : source, std::move(written->sql), std::move(written->columns)};
+  if (!of_view)
+    return read_query(reading).transform(
+        [&](queries::Written written) { return StoredQuery{query, std::move(written.sql), std::move(written.columns)}; });
+  auto view = read_view_query(reading);
+  if (!view) return std::unexpected(std::move(view.error()));
+  auto& [written, source] = *view;
+  const auto translated = [&] { return std::optional{written.sql}; };
+  if (reading.path) source = qualified_names(source, reading.schema, *reading.path, Spelling::stored, translated);
+  return StoredQuery{std::move(source), std::move(written.sql), std::move(written.columns)};
 }
 
 std::string view_body(const StoredQuery& query, const Reading& reading) {

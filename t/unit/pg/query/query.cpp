@@ -115,7 +115,7 @@ TEST_CASE("names get their schemas for a text that is stored, or shown to pg_dum
       talk,
       "CREATE SCHEMA s; CREATE TABLE s.t (id serial); CREATE TYPE s.m AS ENUM ('a'); CREATE TABLE u (id serial PRIMARY KEY)"));
   const auto schema = talk.memory.catalog->schema();
-  const auto qualified = [&](std::string_view text) { return qualified_names(text, *schema, {"s", "public"}).value().apply(); };
+  const auto qualified = [&](std::string_view text) { return qualified_names(text, *schema, {"s", "public"}); };
   CHECK(
       qualified("WITH t AS (SELECT s.t.id FROM t) SELECT 'a'::m, nextval('t_id_seq') FROM t, s.t x, u WHERE 'a' GLOB 'a'") ==
       R"(WITH t AS (SELECT t.id FROM "s.t" AS "t") SELECT 'a'::"s.m", nextval('"s.t_id_seq"') FROM t, "s.t" x, u WHERE 'a' GLOB 'a')");

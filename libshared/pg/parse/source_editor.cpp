@@ -1,0 +1,196 @@
+#include "pg/parse/source_editor.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "base/assert.hpp"
+#include "pg/parse/layout.hpp"
+#include "pg/parse/respelling.hpp"
+#include "pg/parse/token_map.hpp"
+#include "sql/rewrite/rewriter.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+constexpr size_t no_place = std::string_view::npos;
+
+bool is_ascii_letter(char c) { return sql::lower(c) >= 'a' && sql::lower(c) <= 'z'; }
+
+/// A space beyond the ends of the text.
+char byte_at(std::string_view text, size_t offset) { return offset < text.size() ? text[offset] : ' '; }
+
+/// The token that an alias follows, of a relation whose name has the tokens from `first` to `last`. nullopt: it takes no alias.
+std::optional<size_t> token_before_alias(const Tokens& tokens, size_t first, size_t last) {
+  const bool is_enclosed = tokens.is(first - 1, "(") && tokens.is(first - 2, "ONLY");
+  if (is_enclosed) --first;
+  if (tokens.is(first - 1, "ONLY")) --first;
+  if (tokens.is(first - 1, "TABLE")) return std::nullopt;
+  return is_enclosed || tokens.is(last + 1, "*") ? last + 1 : last;
+}
+
+}  // namespace
+
+bool SourceEditor::spells(const Node& node, std::string_view space, std::string_view name) {
+  if (node.offset() == no_place) return false;
+  const size_t first = first_token_of(node);
+  if (space.empty()) return sql::same_name(tokens().name(first), name);
+  return tokens().is(first + 1, ".") && sql::same_name(tokens().name(first + 2), name);
+}
+
+void SourceEditor::replace_name(const Node& node, std::string name) { put(name_of(node), std::move(name)); }
+
+void SourceEditor::replace_first_name(const Node& node, std::string name) {
+  put({offset_of(node), tokens()[first_token_of(node)].end()}, std::move(name));
+}
+
+void SourceEditor::qualify(const Node& node, std::string_view qualifier) {
+  const size_t begin = offset_of(node);
+  put({begin, begin}, std::string{qualifier} + ".");
+}
+
+void SourceEditor::remove_qualifiers(const Node& node, size_t count) {
+  size_t token = first_token_of(node);
+  for (; count > 0 && token < tokens().last(); ++token)
+    if (tokens().is(token, ".")) --count;
+  if (count == 0) put({offset_of(node), tokens()[token].offset}, "");
+}
+
+void SourceEditor::rename_relation(const Node& relation, std::string name, std::string_view alias) {
+  const size_t first = first_token_of(relation), last = source().last_of_name(first);
+  const std::optional<size_t> before = relation.peek("alias") ? std::nullopt : token_before_alias(tokens(), first, last);
+  const size_t end = tokens()[before.value_or(last)].end();
+  if (before) name.append(source().text({tokens()[last].end(), end})).append(" AS ").append(alias);
+  put({offset_of(relation), end}, std::move(name));
+}
+
+void SourceEditor::set_alias(const Node& result, std::string alias) {
+  if (result.offset() == no_place) return;
+  const Token& last = tokens()[source().last_of_result(first_token_of(result))];
+  if (result.peek("name")) put({last.offset, last.end()}, std::move(alias));
+  else put({last.end(), last.end()}, " AS " + alias);
+}
+
+void SourceEditor::replace_star(const Node& star, std::string_view columns) {
+  if (!tokens().is(source().last_of_name(first_token_of(star)), "*")) return;  // TABLE t and IN t imply one
+  const Extent part = name_of(star);
+  const auto gap = [&](size_t offset) { return is_ascii_letter(byte_at(text_, offset)) ? " " : ""; };  // SELECT*FROM
+  put(part, gap(part.begin - 1) + std::string{columns} + gap(part.end));
+}
+
+void SourceEditor::replace_string(const Node& constant, std::string_view value) {
+  size_t last = first_token_of(constant);
+  if (tokens().is(last, "U") && tokens().is(last + 1, "&")) last += 2;
+  while (tokens()[last + 1].kind == sql::TokenKind::string) ++last;  // it goes on in the next line
+  if (tokens().is(last + 1, "UESCAPE")) last += 2;
+  put({offset_of(constant), tokens()[last].end()}, sql::quote_text(value));
+}
+
+void SourceEditor::replace_type(const Node& type, std::string other) {
+  DDB_ASSERT(draft_ == nullptr);
+  if (type.offset() != no_place) put({type.offset(), behind_type(text_, type)}, std::move(other));
+}
+
+void SourceEditor::cast_argument(const Node& call, size_t index, std::string_view type) {
+  const std::vector<Extent> arguments = source().arguments(call, offset_of(call));
+  if (index >= arguments.size()) return;
+  const auto [begin, end] = arguments[index];
+  put({begin, begin}, "(");
+  put({end, end}, ")::" + std::string{type});
+}
+
+void SourceEditor::replace_kind(std::string_view kind) {
+  const size_t last = source().token_at(CommandLayout::of(source()).kind_offset);
+  put({tokens()[1].offset, tokens()[last + 1].offset}, std::string{kind} + " ");
+}
+
+void SourceEditor::replace_object(std::string name) { put(CommandLayout::of(source()).object, std::move(name)); }
+
+void SourceEditor::replace_trigger_function(std::string name) {
+  if (const PlacedName function = TriggerLayout::of(source()).function; !function.empty()) put(function, std::move(name));
+}
+
+std::string SourceEditor::name_text(const Node& node) { return text_of(name_of(node)); }
+
+std::string SourceEditor::type_text(const Node& type) { return text_of({type.offset(), behind_type(text_, type)}); }
+
+std::string SourceEditor::expression_text(const Node& expression) {
+  return text_of(source().items(source().begin_of(expression)).at(0));
+}
+
+std::string SourceEditor::enclosed_text(const Node& expression) { return text_of(source().enclosed(expression)); }
+
+std::string SourceEditor::text_from(const Node& node) { return text_of({source().begin_of(node), text_.size()}); }
+
+std::string SourceEditor::rule_condition() { return text_of(RuleLayout::of(source()).condition); }
+
+std::vector<std::string> SourceEditor::rule_actions() {
+  std::vector<std::string> out;
+  for (const Extent step : RuleLayout::of(source()).steps) out.push_back(text_of(step));
+  return out;
+}
+
+std::pair<std::string, std::string> SourceEditor::around_returning(const Node& action) {
+  const size_t list = action.peek("returningList").at(0).offset();
+  const std::vector<Extent> steps = RuleLayout::of(source()).steps;
+  const auto step = std::ranges::upper_bound(steps, list, {}, &Extent::end);
+  DDB_ASSERT(step != steps.end());
+  return {text_of({step->begin, tokens()[source().token_at(list) - 1].offset}), text_of({list, step->end})};
+}
+
+size_t SourceEditor::offset_of(const Node& node) {
+  const size_t offset = original_offset(node.offset());
+  return offset != no_place && node.peek("collname") ? tokens()[source().token_at(offset) + 1].offset : offset;
+}
+
+std::vector<size_t> SourceEditor::offsets_of_steps(const Node& indirection) {
+  const Node* operand = &indirection.peek("arg");
+  size_t depth = 0;
+  for (; operand->is("A_Indirection"); operand = &operand->peek("arg")) ++depth;
+  const auto [first, last] = offsets_within(*operand);
+  std::vector<size_t> out;
+  for (const size_t token : source().indirection({original_offset(first), original_offset(last)}, depth))
+    out.push_back(source().last_of_name(token) == token ? tokens()[token].offset : no_place);
+  out.resize(indirection.peek("indirection").size(), no_place);
+  return out;
+}
+
+const SourceText& SourceEditor::source() { return source_ ? *source_ : source_.emplace(text_); }
+
+size_t SourceEditor::original_offset(size_t offset) const {
+  return draft_ == nullptr || offset == no_place ? offset : draft_->original_offset(offset);
+}
+
+/// To the scanner, @a is one token, but to the grammar it is the absolute value of a column.
+size_t SourceEditor::first_token_of(const Node& node) {
+  const size_t offset = offset_of(node), next = source().token_at(offset);
+  return next > 0 && tokens()[next - 1].end() > offset ? next - 1 : std::min(next, tokens().last());
+}
+
+/// In $1.a, the field is a node of its own.
+Extent SourceEditor::name_of(const Node& node) {
+  const size_t first = first_token_of(node);
+  return {offset_of(node), tokens()[node.is("ParamRef") ? first : source().last_of_name(first)].end()};
+}
+
+void SourceEditor::put(Extent part, std::string text) {
+  if (part.begin == no_place) return;
+  if (part.empty()) {
+    if (!inserted_.emplace(part.begin, text).second) return;
+  } else {
+    const auto next = replaced_.lower_bound(part.end);
+    if (next != replaced_.begin() && std::prev(next)->second > part.begin) return;
+    replaced_.emplace(part.begin, part.end);
+  }
+  const char before = byte_at(text_, part.begin - 1), behind = byte_at(text_, part.end);
+  if (tokens_would_join(before, text.empty() ? behind : text.front())) text.insert(0, " ");
+  if (!text.empty() && tokens_would_join(text.back(), behind)) text += ' ';
+  edits_.replace(part.begin, part.end, std::move(text));
+}
+
+std::string SourceEditor::text_of(Extent part) {
+  DDB_ASSERT(draft_ == nullptr);
+  return part.empty() ? std::string{} : edits_.apply(part.begin, part.end);
+}
+
+}  // namespace ddb::pg
