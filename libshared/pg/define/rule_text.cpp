@@ -86,9 +86,8 @@ std::string rule_trigger(const RuleCommand& rule, const Reading& reading) {
   const auto translated = [&] { return std::optional{trigger}; };
   const auto qualified = [&](std::string_view head, const std::string& part) {
     const std::string text = std::string{head} + part;
-    auto names =
-        reading.path ? qualified_names(text, reading.schema, *reading.path, Spelling::qualified, translated) : std::nullopt;
-    return names ? names->apply().substr(head.size()) : part;
+    if (!reading.path) return part;
+    return qualified_names(text, reading.schema, *reading.path, Spelling::qualified, translated).substr(head.size());
   };
   sql::RuleSource source{.condition = qualified("SELECT ", rule.condition)};
   for (const std::string& action : rule.actions) source.actions.push_back(qualified("", action));
