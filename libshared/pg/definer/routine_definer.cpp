@@ -13,12 +13,12 @@
 #include "pg/definer/planned_change.hpp"
 #include "pg/depend/mentions.hpp"
 #include "pg/parse/block.hpp"
+#include "pg/parse/parameters.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/parse/tree.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/bind/sources.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema/schema_part.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
@@ -83,10 +83,9 @@ void check_aggregate(const Routine& routine, const sql::Schema& schema) {
   if (!aggregate.final.empty())
     text += ", " + queries::aggregate_part(aggregate.final, aggregate.final_extra ? step.arguments.size() : 1);
   if (aggregate.initial) text += fmt::format(", {}::{}", sql::quote_text(*aggregate.initial), aggregate.state);
-  sql::Edits edits{text};
-  for (const Token& token : numbered_parameters(text))
-    edits.replace(token.offset, token.end(), "NULL::" + step.arguments.at(std::stoul(text.substr(token.offset + 1)) - 1).type);
-  must(unplaced(read_query({.text = edits.apply(), .schema = schema})));
+  const std::string typed =
+      with_parameters_as(text, [&](size_t number) { return "NULL::" + step.arguments.at(number - 1).type; });
+  must(unplaced(read_query({.text = typed, .schema = schema})));
 }
 
 bool has_node(const Node& node, std::string_view type) {

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "pg/depend/change_planner.hpp"
+#include "pg/parse/source_editor.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/translate/definition_heads.hpp"
 #include "pg/translate/domain.hpp"
@@ -14,7 +15,6 @@
 #include "pg/translate/view_source.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/record_text.hpp"
@@ -55,7 +55,7 @@ class EarlierBinder {
     const auto bound = adopted_view(text, {.text = "", .schema = schema_});
     if (!bound || !bound->is_bound()) return;
     if (computes_otherwise(descriptor_of(view).uses, bound->sql)) out_.outdated_views.push_back(view.id);
-    else if (!lists_all_columns(text.query.source)) restate(view, bound->encode());
+    else if (!lists_all_columns(text.query.source)) restate(view, printed_view(*bound));
   }
 
   void bind_domain(const sql::SchemaObject& view) {
@@ -82,22 +82,21 @@ class EarlierBinder {
   std::string with_bound_calls(const std::string& definition, const Dependent& holder) {
     const auto tree = Tree::of(definition);
     if (!tree) return definition;
-    sql::Edits edits{definition};
-    bind_calls(tree->root()["whenClause"], holder, edits);
+    SourceEditor editor{definition};
+    bind_calls(tree->root()["whenClause"], holder, editor);
     for (const Node& one : tree->root()["constraints"])
-      if (one["contype"].text() == "CONSTR_CHECK") bind_calls(one, holder, edits);
-    return edits.apply();
+      if (one["contype"].text() == "CONSTR_CHECK") bind_calls(one, holder, editor);
+    return editor.text();
   }
 
   /// As in a new definition, a name stays if it is both built in and a user's, because the types of its arguments decide.
-  void bind_calls(const Node& node, const Dependent& holder, sql::Edits& edits) {
-    for (const Node& child : node) bind_calls(child, holder, edits);
+  void bind_calls(const Node& node, const Dependent& holder, SourceEditor& editor) {
+    for (const Node& child : node) bind_calls(child, holder, editor);
     if (!node.is("FuncCall") || node["funcname"].size() != 1) return;
     const std::string name{node["funcname"].back().text()};
     const std::set<std::string>& schemas = schemas_with_[sql::to_lower(name)];
     if (queries::signatures_of(name).empty() == schemas.empty()) return;
-    if (schemas.size() <= 1)
-      return edits.insert(node.offset(), shown_identifier(schemas.empty() ? "pg_catalog" : *schemas.begin()) + ".");
+    if (schemas.size() <= 1) return editor.qualify(node, shown_identifier(schemas.empty() ? "pg_catalog" : *schemas.begin()));
     EarlierDefinitions::AmbiguousCall call{holder.owner, described(holder), name};
     if (std::ranges::count(out_.ambiguous_calls, call) == 0) out_.ambiguous_calls.push_back(std::move(call));
   }

@@ -33,15 +33,18 @@ std::optional<size_t> token_before_alias(const Tokens& tokens, size_t first, siz
 
 bool SourceEditor::spells(const Node& node, std::string_view space, std::string_view name) {
   if (node.offset() == no_place) return false;
-  const size_t first = first_token_of(node);
-  if (space.empty()) return sql::same_name(tokens().name(first), name);
-  return tokens().is(first + 1, ".") && sql::same_name(tokens().name(first + 2), name);
+  const auto [scanned, first] = place_of(node);
+  if (space.empty()) return sql::same_name(scanned.tokens().name(first), name);
+  const Tokens& all = scanned.tokens();
+  const bool has_escapes = all.is(first + 2, "U") && all.is(first + 3, "&");
+  return all.is(first + 1, ".") && (has_escapes || sql::same_name(all.name(first + 2), name));
 }
 
 void SourceEditor::replace_name(const Node& node, std::string name) { put(name_of(node), std::move(name)); }
 
 void SourceEditor::replace_first_name(const Node& node, std::string name) {
-  put({offset_of(node), tokens()[first_token_of(node)].end()}, std::move(name));
+  const auto [scanned, first] = place_of(node);
+  put({offset_of(node), scanned.tokens()[first].end()}, std::move(name));
 }
 
 void SourceEditor::qualify(const Node& node, std::string_view qualifier) {
@@ -50,40 +53,46 @@ void SourceEditor::qualify(const Node& node, std::string_view qualifier) {
 }
 
 void SourceEditor::remove_qualifiers(const Node& node, size_t count) {
-  size_t token = first_token_of(node);
-  for (; count > 0 && token < tokens().last(); ++token)
-    if (tokens().is(token, ".")) --count;
-  if (count == 0) put({offset_of(node), tokens()[token].offset}, "");
+  auto [scanned, token] = place_of(node);
+  const Tokens& all = scanned.tokens();
+  for (; count > 0 && token < all.last(); ++token)
+    if (all.is(token, ".")) --count;
+  if (count == 0) put({offset_of(node), all[token].offset}, "");
 }
 
 void SourceEditor::rename_relation(const Node& relation, std::string name, std::string_view alias) {
-  const size_t first = first_token_of(relation), last = source().last_of_name(first);
-  const std::optional<size_t> before = relation.peek("alias") ? std::nullopt : token_before_alias(tokens(), first, last);
-  const size_t end = tokens()[before.value_or(last)].end();
-  if (before) name.append(source().text({tokens()[last].end(), end})).append(" AS ").append(alias);
+  const auto [scanned, first] = place_of(relation);
+  const Tokens& all = scanned.tokens();
+  const size_t last = scanned.last_of_name(first);
+  const std::optional<size_t> before = relation.peek("alias") ? std::nullopt : token_before_alias(all, first, last);
+  const size_t end = all[before.value_or(last)].end();
+  if (before) name.append(scanned.text({all[last].end(), end})).append(" AS ").append(alias);
   put({offset_of(relation), end}, std::move(name));
 }
 
 void SourceEditor::set_alias(const Node& result, std::string alias) {
   if (result.offset() == no_place) return;
-  const Token& last = tokens()[source().last_of_result(first_token_of(result))];
+  const auto [scanned, first] = place_of(result);
+  const Token& last = scanned.tokens()[scanned.last_of_result(first)];
   if (result.peek("name")) put({last.offset, last.end()}, std::move(alias));
   else put({last.end(), last.end()}, " AS " + alias);
 }
 
 void SourceEditor::replace_star(const Node& star, std::string_view columns) {
-  if (!tokens().is(source().last_of_name(first_token_of(star)), "*")) return;  // TABLE t and IN t imply one
+  const auto [scanned, first] = place_of(star);
+  if (!scanned.tokens().is(scanned.last_of_name(first), "*")) return;  // TABLE t and IN t imply one
   const Extent part = name_of(star);
   const auto gap = [&](size_t offset) { return is_ascii_letter(byte_at(text_, offset)) ? " " : ""; };  // SELECT*FROM
   put(part, gap(part.begin - 1) + std::string{columns} + gap(part.end));
 }
 
 void SourceEditor::replace_string(const Node& constant, std::string_view value) {
-  size_t last = first_token_of(constant);
-  if (tokens().is(last, "U") && tokens().is(last + 1, "&")) last += 2;
-  while (tokens()[last + 1].kind == sql::TokenKind::string) ++last;  // it goes on in the next line
-  if (tokens().is(last + 1, "UESCAPE")) last += 2;
-  put({offset_of(constant), tokens()[last].end()}, sql::quote_text(value));
+  auto [scanned, last] = place_of(constant);
+  const Tokens& all = scanned.tokens();
+  if (all.is(last, "U") && all.is(last + 1, "&")) last += 2;
+  while (all[last + 1].kind == sql::TokenKind::string) ++last;  // it goes on in the next line
+  if (all.is(last + 1, "UESCAPE")) last += 2;
+  put({offset_of(constant), all[last].end()}, sql::quote_text(value));
 }
 
 void SourceEditor::replace_type(const Node& type, std::string other) {
@@ -161,16 +170,25 @@ size_t SourceEditor::original_offset(size_t offset) const {
   return draft_ == nullptr || offset == no_place ? offset : draft_->original_offset(offset);
 }
 
-/// To the scanner, @a is one token, but to the grammar it is the absolute value of a column.
-size_t SourceEditor::first_token_of(const Node& node) {
-  const size_t offset = offset_of(node), next = source().token_at(offset);
-  return next > 0 && tokens()[next - 1].end() > offset ? next - 1 : std::min(next, tokens().last());
+/// To the scanner, `@a::int` and the subscript of `a [i]` are each one token of SQLite's, but the grammar has nodes within them. Such a
+/// token is scanned again without its first byte.
+SourceEditor::Place SourceEditor::place_of(const Node& node) {
+  const size_t offset = offset_of(node);
+  for (const SourceText* scanned = &source();; scanned = &opened_.emplace(opened_text_)) {
+    const Tokens& all = scanned->tokens();
+    const size_t next = scanned->token_at(offset);
+    if (next == 0 || all[next - 1].end() <= offset) return {*scanned, std::min(next, all.last())};
+    const size_t begin = all[next - 1].offset;
+    if (!std::string_view{"[@:#"}.contains(text_[begin])) return {*scanned, next - 1};
+    if (scanned == &source()) opened_text_ = text_;
+    opened_text_[begin] = ' ';
+  }
 }
 
 /// In $1.a, the field is a node of its own.
 Extent SourceEditor::name_of(const Node& node) {
-  const size_t first = first_token_of(node);
-  return {offset_of(node), tokens()[node.is("ParamRef") ? first : source().last_of_name(first)].end()};
+  const auto [scanned, first] = place_of(node);
+  return {offset_of(node), scanned.tokens()[node.is("ParamRef") ? first : scanned.last_of_name(first)].end()};
 }
 
 void SourceEditor::put(Extent part, std::string text) {

@@ -40,7 +40,8 @@ class SourceEditor {
 
   // The name of a node is the dotted name with which a relation, column, call, type or role begins, that behind COLLATE, or a parameter.
 
-  /// False if the grammar has made up the name of the node, as it makes pg_catalog.btrim of TRIM. `space` may be empty.
+  /// False if the grammar has made up the name of the node, as it makes pg_catalog.btrim of TRIM. `space` is the schema that the tree
+  /// has for it, or empty.
   bool spells(const Node& node, std::string_view space, std::string_view name);
   /// Replaces the name of the node with all its qualifiers.
   void replace_name(const Node& node, std::string name);
@@ -102,8 +103,12 @@ class SourceEditor {
   const SourceText& source();
   const Tokens& tokens() { return source().tokens(); }
   size_t original_offset(size_t offset) const;
-  /// The token in which the name of the node begins.
-  size_t first_token_of(const Node& node);
+  /// The token with which the name of a node begins. It is valid until the next call.
+  struct Place {
+    const SourceText& source;
+    size_t first;
+  };
+  Place place_of(const Node& node);
   Extent name_of(const Node& node);
   void put(Extent part, std::string text);
   std::string text_of(Extent part);
@@ -111,6 +116,8 @@ class SourceEditor {
   std::string_view text_;
   const Draft* draft_ = nullptr;
   std::optional<SourceText> source_;
+  std::string opened_text_;  // see place_of()
+  std::optional<SourceText> opened_;
   sql::Edits edits_;
   std::map<size_t, size_t> replaced_;  // the ends of disjoint parts, by their beginnings
   std::set<std::pair<size_t, std::string>> inserted_;

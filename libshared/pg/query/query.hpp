@@ -40,7 +40,7 @@ struct Written {
   std::optional<Head> head = {};                          // nullopt: only the parser can tell it from `sql`
   std::shared_ptr<const sql::ViewPaths> view_paths = {};  // for sql::StatementOptions; nullptr: it changes no view
   sql::StatementEffects effects = {};
-  /// Of a view: the columns that each * stands for, in PostgreSQL's words, by where it begins in the text.
+  /// Of a view: the columns that each * stands for, in PostgreSQL's words, by the offset of its node.
   std::map<size_t, std::string> stars = {};
   bool is_call = false;     // CALL: it has no rows if `columns` is empty
   bool may_commit = false;  // its procedure may end the transaction

@@ -6,15 +6,13 @@
 #include <map>
 
 #include "pg/define/shown_routine.hpp"
-#include "pg/parse/folding.hpp"
 #include "pg/parse/layout.hpp"
-#include "pg/parse/respelling.hpp"
-#include "pg/parse/source_editor.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/list_text.hpp"
 #include "sql/bind/sources.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg::routines {
@@ -41,7 +39,7 @@ class Binder final : public queries::Variables {
     if (!fields.empty()) out.form = queries::Form::whole, out.kind.nullable = variable.datum.is_null();
     std::string said = is_whole ? "" : fmt::format("${}", out.number);
     for (const queries::Value& field : fields) append(said, fmt::format("${}", field.number));
-    uses_[offset] = is_whole ? fmt::format("ROW({})", said) : said;
+    uses_[offset] = {names.size(), is_whole ? fmt::format("ROW({})", said) : said};
     return out;
   }
 
@@ -53,18 +51,12 @@ class Binder final : public queries::Variables {
   }
 
   /// The text with parameters in place of the variables, for what is read again while it runs.
-  std::string with_parameters(std::string_view text, const sql::Schema& schema) const {
+  std::string with_parameters(std::string_view text) const {
     if (reads_table_) stop("0A000", "a transition table is not supported in CREATE TABLE AS or beside FOR UPDATE");
-    const std::string blank = without_comments(text);  // the grammar refuses one within NOT IN
-    Draft draft{blank};
-    const auto tree = draft.parsed(schema);
-    if (!tree) return std::string{text};
-    SourceEditor editor{text, draft};
-    for (const std::string_view member : {"fields", "number"})
-      for (const Node* const name : nodes_with(tree->root(), member))  // r.* would become one column instead of its fields
-        if (const auto use = uses_.find(name->offset()); use != uses_.end() && !(*name)["fields"].back().is("A_Star"))
-          editor.replace_name(*name, use->second);
-    return editor.text();
+    sql::Edits edits{text};
+    for (const auto& [offset, use] : uses_)
+      edits.replace(offset, token_behind(text, offset, 2 * use.first - 1), use.second + " ");
+    return edits.apply();
   }
 
  private:
@@ -78,7 +70,7 @@ class Binder final : public queries::Variables {
   const Scope& scope_;
   Compiled& compiled_;
   bool reads_table_ = false;
-  std::map<size_t, std::string> uses_;  // what stands for each variable, by the offset of its node
+  std::map<size_t, std::pair<size_t, std::string>> uses_;  // by offset: the number of names, and what stands for them
 };
 
 }  // namespace
@@ -173,7 +165,7 @@ std::shared_ptr<const Compiled> Compiled::of(std::string_view text, const Scope&
   reading.text = said, reading.variables = &binder;
   auto statement = host.read(reading);
   if (query > 0 || (statement && (*statement)->locks())) {
-    const std::string plain = std::string{text.substr(0, query)} + binder.with_parameters(said, reading.schema);
+    const std::string plain = std::string{text.substr(0, query)} + binder.with_parameters(said);
     std::vector<uint32_t> types;
     for (const Slot slot : out->slots) types.push_back(scope.kind_at(slot).type);
     reading.text = plain, reading.variables = nullptr, reading.parameters = types;

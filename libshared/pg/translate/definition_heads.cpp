@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "pg/parse/layout.hpp"
+#include "pg/parse/source_editor.hpp"
 #include "pg/type/identifier.hpp"
 #include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
@@ -10,9 +11,10 @@
 
 namespace ddb::pg {
 
-std::string with_trigger_name(std::string definition, std::string_view name) {
-  const PlacedName old = CommandLayout::of(SourceText{definition}).object;
-  return definition.replace(old.begin, old.end - old.begin, sql::quote_name(name));
+std::string with_trigger_name(std::string_view definition, std::string_view name) {
+  SourceEditor editor{definition};
+  editor.replace_object(sql::quote_name(name));
+  return editor.text();
 }
 
 std::string present_definition(const TriggerCommand& command, const std::string& table, const sql::Schema& schema) {

@@ -41,13 +41,13 @@ std::vector<Domain::Clause> Domain::clauses() const {
   const size_t collation = tree->root()["collClause"].offset();
   const std::string usual = own_name + "_check";
   std::vector<Clause> out;
+  const SourceText source{definition};
   for (size_t i = 0; i < all.size(); ++i) {
     const size_t at = all.at(i).offset(), begin = at - head.size();
     const size_t end = std::min({all.at(i + 1).offset(), collation > at ? collation : SIZE_MAX, head.size() + definition.size()});
     Clause one{std::string{all.at(i)["contype"].text()}, std::string{all.at(i)["conname"].text()}, begin, begin,
                end - head.size()};
-    if (!one.name.empty())
-      one.body = token_behind(definition, SourceText{definition}.behind_name(token_behind(definition, begin)), 0);
+    if (!one.name.empty()) one.body = token_behind(definition, source.behind_name(token_behind(definition, begin)), 0);
     else if (one.kind == "CONSTR_CHECK") one.name = usual;
     for (int number = 1; !one.name.empty() && std::ranges::count(out, one.name, &Clause::name) > 0; ++number)
       one.name = usual + std::to_string(number);

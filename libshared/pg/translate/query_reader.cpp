@@ -172,8 +172,8 @@ class QueryReader {
   SqlResult<Written> in_dialect(const Reading& reading, bool view, SqlError error, bool parsed) {
     const sql::ParsedStatement said = sql::parse_statement(reading.text);
     const auto past = sql::find_as_of(said);
-    const std::string present = past ? sql::without(said, *past) : std::string{reading.text};
-    Draft draft{present};
+    const std::string present = past ? sql::without(said, *past) : std::string{};
+    Draft draft{past ? std::string_view{present} : reading.text};
     draft.respell_tokens(reading.schema);  // to the grammar ==, ` and ?1 are operators
     if (past || draft.is_edited() || !parsed) {
       auto tree = draft.parsed(reading.schema);

@@ -198,6 +198,15 @@ TEST_CASE("source editor: it tells the names that the grammar has made up, and l
   CHECK(editor.text() == "SELECT trim(btrim), btrim(a), @c FROM (TABLE t) x");
 }
 
+TEST_CASE("source editor: a node within a token of SQLite's leaves the rest of that token, and all other bytes") {
+  const std::string text = "SeLect  @v::int,\ta [i + 1], a [ b [t . j]], @f('s') , a [f('s')] /* c */ FROM t";
+  const Tree tree = Tree::of(text).value();
+  SourceEditor editor{text};
+  for (const Node* const column : nodes_with(tree.root(), "fields")) editor.replace_name(*column, "x");
+  for (const Node* const call : nodes_with(tree.root(), "funcname")) editor.replace_string((*call)["args"].at(0), "new");
+  CHECK(editor.text() == "SeLect  @x::int,\tx [x + 1], x [ x [x]], @f('new') , x [f('new')] /* c */ FROM t");
+}
+
 TEST_CASE("source editor: parts of commands") {
   const auto edited = [](const std::string& text, const auto& edit) {
     const Tree tree = Tree::of(text).value();
