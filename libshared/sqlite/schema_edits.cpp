@@ -5,7 +5,6 @@
 #include <set>
 
 #include "sql/bind/relation_names.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/parse/text_definition.hpp"
@@ -16,6 +15,7 @@
 #include "sql/schema/legacy_alter.hpp"
 #include "sql/schema/redefinition.hpp"
 #include "sql/schema_text/mark_seals.hpp"
+#include "sql/tree/replacements.hpp"
 
 namespace ddb::sqlite {
 
@@ -59,10 +59,10 @@ class SchemaCopy {
 
   /// Returns how many rows the statement has changed.
   Result<int64_t> edit(const sql::ParsedStatement& s, std::span<const sql::Parameter> arguments) {
-    sql::Edits edits{s.text};
+    sql::Replacements changes{s};
     for (const sql::RelationName& one : sql::relation_names(s))
-      if (const size_t i = one.token; is_schema_table(s.name(i))) edits.replace(s.tokens[i].offset, s.tokens[i].end(), "edited");
-    const auto query = sql::Query::prepare(db_.get(), edits.apply());
+      if (is_schema_table(s.name(one.token))) changes.rename(one.token, "edited");
+    const auto query = sql::Query::prepare(db_.get(), changes.text());
     if (!query) return std::unexpected(query.error());
     std::vector<sql::ValueView> values;
     for (const sql::Parameter& argument : arguments) values.push_back(codec::to_view(argument.value));

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "sql/parse/edits.hpp"
 #include "sql/parse/leniency.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/syntax_tree.hpp"
@@ -16,6 +15,7 @@
 #include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
+#include "sql/tree/replacements.hpp"
 
 namespace ddb::sql {
 
@@ -156,11 +156,12 @@ std::string drawn_by(const Column& column) {
 
 std::string with_call_replaced(const Column& column, const std::string& call) {
   const std::string drawn = drawn_by(column);
-  const ParsedStatement s = parse_statement(column.default_sql);
-  Edits edits{s.text};
+  if (drawn.empty()) return column.default_sql;
+  const ParsedStatement s = parse_statement(column.default_sql), other = parse_statement(call);
+  Replacements changes{s};
   for (const SyntaxNode& node : s.tree().nodes())
-    if (!drawn.empty() && drawn_at(s, node) == drawn) edits.replace(s.tokens[node.span.first].offset, s.tokens[node.span.last - 1].end(), call);
-  return edits.apply();
+    if (drawn_at(s, node) == drawn) changes.replace(node, {other, *other.tree().root()});
+  return column.default_sql.substr(0, s.tokens.front().offset) + changes.text();  // the tree begins behind any first comment
 }
 
 /// The same as drawn_from(), for the DEFAULTs that partitions have of their own.

@@ -1,13 +1,11 @@
 #include "sql/schema_text/inlined_views.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "sql/bind/sources.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/schema.hpp"
 #include "sql/parse/syntax_tree.hpp"
@@ -15,6 +13,8 @@
 #include "sql/schema_text/marks.hpp"
 #include "sql/schema_text/row_security.hpp"
 #include "sql/schema_text/view_text.hpp"
+#include "sql/tree/build.hpp"
+#include "sql/tree/replacements.hpp"
 
 namespace ddb::sql {
 
@@ -29,13 +29,14 @@ std::optional<ViewText> find_view(std::span<const std::string> temporary, const 
 }
 
 /// The client may have written the comments, and one that looks like the mark of a ViewPath would borrow another role's rights.
-std::string without_marks(std::string_view query) {
-  Edits edits{query};
-  for (const std::string_view comment : comments_in(query)) {
-    const auto begin = static_cast<size_t>(comment.data() - query.data());
-    edits.replace(begin, begin + comment.size(), " ");
+StatementPtr without_marks(const ParsedStatement& query) {
+  StatementWriter out{false};
+  for (size_t i = 0; i < query.tokens.size(); ++i) {
+    out.token(query.tokens[i].kind, query.at(i));
+    const std::string_view gap = gap_behind(query, i);
+    out.gap(comments_in(gap).empty() ? gap : " ");
   }
-  return edits.apply();
+  return std::move(out).statement();
 }
 
 bool locks_rows(const ParsedStatement& query) {
@@ -63,9 +64,10 @@ struct Expansion {
   }
 };
 
-std::string inlined(const ParsedStatement& s, std::span<const std::string> temporary, Expansion& expansion) {
+StatementPtr inlined(const ParsedStatement& s, std::span<const std::string> temporary, Expansion& expansion) {
   const TokenSpan returning = explained_head(s).dml.returning;
-  Edits edits{s.text};
+  Replacements changes{s};
+  std::vector<StatementPtr> queries;  // which the changes borrow
   for (const SyntaxNode& node : s.tree().nodes()) {
     if (!node.is(NodeKind::table) || !node.parent->is(NodeKind::source) || node.common_table != nullptr) continue;
     if (node.span.first != node.token && !same_name(s.name(node.span.first), "temp")) continue;
@@ -74,24 +76,21 @@ std::string inlined(const ParsedStatement& s, std::span<const std::string> tempo
     const auto view = find_view(temporary, s.name(node.token));
     if (!view || !expansion.may_enter(view->name)) continue;
     expansion.open.push_back(view->name), --expansion.views_left;
-    const std::string plain = without_marks(view->sql), query = inlined(parse_statement(plain), temporary, expansion);
+    const ParsedStatement written = parse_statement(view->sql);
+    const ParsedStatement& query = *queries.emplace_back(inlined(*without_marks(written), temporary, expansion));
     expansion.open.pop_back();
-    if (locks_rows(parse_statement(view->sql)) || may_hide_source(s, parse_statement(query))) continue;
-    std::string columns;
-    for (const std::string& column : view->columns) columns += (columns.empty() ? "(" : ", ") + quote_name(column);
-    const std::string name = quote_name(view->name);
-    edits.replace(s.tokens[node.span.first].offset, s.tokens[node.token].end(),
-                  fmt::format("(WITH {0}{1}{2} AS ({3}) SELECT * FROM {0}){4}", name, columns, columns.empty() ? "" : ")", query,
-                              label_of(*node.parent) == node.token ? " AS " + name : ""));
+    if (query.tree().root() == nullptr || locks_rows(written) || may_hide_source(s, query)) continue;
+    changes.replace(node, build::subquery(build::renamed_columns(view->name, view->columns, {query, *query.tree().root()})));
+    if (label_of(*node.parent) == node.token) changes.add_alias(*node.parent, view->name);
   }
-  return edits.apply();
+  return changes.statement();
 }
 
 }  // namespace
 
 std::string with_inlined_views(const ParsedStatement& s, std::span<const std::string> temporary) {
   Expansion expansion;
-  return inlined(s, temporary, expansion);
+  return std::string{inlined(s, temporary, expansion)->text};
 }
 
 }  // namespace ddb::sql
