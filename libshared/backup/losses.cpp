@@ -281,7 +281,7 @@ class Comparison {
       if (skips_partitions && (!key.condition.empty() || key.name.ends_with(sql::shared_key_suffix))) continue;
       if (std::ranges::any_of(kept, is_same)) continue;
       const auto names = sql::named_constraints(was, keys);
-      const auto named = std::ranges::find(names, key.text.first, [](const auto& one) { return one.text.first; });
+      const auto named = std::ranges::find(names, &sql::descriptor_of(key), &sql::NamedConstraint::declared);
       Loss& loss =
           define(Loss::Kind::foreign_key, was.name + " to " + key.parent_name, was.name, key_definition(key, named->name, is));
       loss.keyed_table = key.parent_name;

@@ -7,7 +7,6 @@
 #include <set>
 
 #include "sql/change/add_primary_key.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/parse/group_request.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/rewrite/rewriter.hpp"
@@ -17,6 +16,7 @@
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/shadow_reader.hpp"
+#include "sql/schema_text/definition_text.hpp"
 #include "sql/schema_text/identities.hpp"
 #include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/schema_rows.hpp"
@@ -218,9 +218,9 @@ struct Trace::Impl {
   /// Only for the script's own use: an ordinary table does as well, and goes with it.
   Result<void> define_temporary(const ParsedStatement& s) {
     if (s.head.tag != "CREATE TABLE") return refuse("a temporary object is gone when the migration has ended", "leave TEMP away");
-    sql::Edits edits{s.text};
-    edits.replace(s.tokens[1].offset, s.tokens[1].end(), "");
-    const std::string text = edits.apply();
+    sql::DefinitionText create{s.text};
+    create.make_permanent();
+    const std::string text = create.print();
     if (auto done = define(sql::parse_statement(text)); !done) return done;
     temporary.insert(schema.find_table(s.head.object.back())->id);
     return {};
@@ -338,12 +338,10 @@ struct Trace::Impl {
 
   /// IF NOT EXISTS, and something does. The same again is no matter.
   void look_for_hidden(const ParsedStatement& s) {
-    size_t not_exists = 0;
-    while (not_exists < s.tokens.size() && !s.is(not_exists, "IF")) ++not_exists;
-    if (s.head.kind != StatementKind::create || !s.is(not_exists + 1, "NOT") || s.head.object.empty()) return;
-    sql::Edits edits{s.text};
-    edits.replace(s.tokens[not_exists].offset, s.tokens[not_exists + 2].end(), "");
-    const std::string wanted = edits.apply(s.tokens.front().offset, s.tokens.back().end());
+    if (s.head.kind != StatementKind::create || !s.head.is_conditional || s.head.object.empty()) return;
+    sql::DefinitionText create{s.cut(s.all())};
+    create.make_unconditional();
+    const std::string wanted = create.print();
     for (const auto& row : sql::schema_rows(schema)) {
       if (!sql::same_name(row.name, s.head.object.back()) || !row.sql || same_text(*row.sql, wanted)) continue;
       hidden.emplace_back(place, row.type + " " + row.name);

@@ -6,10 +6,9 @@
 #include <algorithm>
 #include <memory>
 
-#include "sql/parse/edits.hpp"
-#include "sql/parse/head.hpp"
 #include "sql/parse/sqlite_error.hpp"
 #include "sql/rewrite/rewriter.hpp"
+#include "sql/schema_text/definition_text.hpp"
 #include "sql/schema_text/key_order_text.hpp"
 #include "sql/schema_text/sqlite_features.hpp"
 
@@ -37,66 +36,44 @@ class StockSqlite {
   sqlite3* db_ = nullptr;
 };
 
-/// Of CREATE TABLE: its columns, then its constraints.
-std::vector<sql::TokenSpan> table_elements(const sql::ParsedStatement& s) {
-  size_t open = 0;
-  while (open < s.tokens.size() && !s.symbol(open, "(")) ++open;
-  return sql::split_row(s, {open + 1, sql::skip_parentheses(s, open, s.tokens.size()) - 1});
-}
-
-/// "AS (...)" with the words around it.
-sql::TokenSpan generated_clause(const sql::ParsedStatement& s, sql::TokenSpan as) {
-  if (s.is(as.first - 1, "ALWAYS")) as.first -= 2;
-  if (s.is(as.last, "STORED") || s.is(as.last, "VIRTUAL")) ++as.last;
-  return as;
-}
-
 /// Cuts out of CREATE TABLE what stock SQLite lacks.
 class TableCutter {
  public:
   TableCutter(const sql::Table& table, Defaults defaults, PortableTable& out)
-      : table_{table}, defaults_{defaults}, s_{sql::parse_statement(table.sql)}, edits_{table.sql}, out_{out} {
+      : table_{table}, defaults_{defaults}, text_{table}, out_{out} {
     for (const sql::Column& column : table.columns) columns_ += (columns_.empty() ? "" : ", ") + sql::quote_name(column.name);
   }
 
   std::string run() {
-    const auto elements = table_elements(s_);
-    for (size_t i = 0; i < elements.size(); ++i) cut_element(elements[i], i);
-    return edits_.apply();
+    for (const Clause& clause : text_.clauses())
+      if (has_to_go(clause)) cut(clause);
+    return text_.print();
   }
 
  private:
-  /// A column's definition, if `position` is below their number, or else a constraint of the table.
-  void cut_element(sql::TokenSpan element, size_t position) {
-    const bool is_column = position < table_.columns.size();
-    const bool keeps_collation =  // for the application that will open the file
-        is_column && defaults_ == Defaults::kept && table_.columns[position].collation == sql::Collation::of_program;
-    for (size_t i = element.first + (is_column ? 1 : 0); i < element.last;) {
-      const bool has_expression = (s_.is(i, "CHECK") || s_.is(i, "AS")) && s_.symbol(i + 1, "(");
-      if (s_.is(i, "COLLATE") && !keeps_collation && lacks(fmt::format("'' = '' COLLATE {}", s_.at(i + 1)))) {
-        cut({i, i + 2}, position, "");
-      } else if (has_expression || (s_.is(i, "DEFAULT") && s_.symbol(i + 1, "("))) {
-        const size_t end = sql::skip_parentheses(s_, i + 1, element.last);
-        if ((has_expression || defaults_ == Defaults::left_out) && lacks(s_.cut({i + 1, end})))
-          cut_expression({i, end}, position);
-        i = end;
-        continue;
-      }
-      ++i;
-    }
+  using Clause = sql::TableText::Clause;
+
+  bool has_to_go(const Clause& clause) {
+    if (clause.kind == Clause::Kind::default_value)
+      return defaults_ == Defaults::left_out && clause.value.starts_with('(') && lacks(clause.value);
+    if (clause.kind != Clause::Kind::collation) return lacks(clause.value);
+    const bool is_kept =  // for the application that will open the file
+        clause.column != nullptr && defaults_ == Defaults::kept && column_of(clause).collation == sql::Collation::of_program;
+    return !is_kept && lacks(fmt::format("'' = '' COLLATE {}", clause.value));
   }
 
-  void cut_expression(sql::TokenSpan span, size_t position) {
-    if (s_.is(span.first, "CHECK")) return cut(span, position, "CHECK (1)");  // it may have a name, or be all of its element
-    if (s_.is(span.first, "DEFAULT")) return cut(span, position, "DEFAULT NULL");
-    cut(generated_clause(s_, span), position, "");
-    out_.table.columns[position].generated = sql::Generated::no;
+  void cut(const Clause& clause) {
+    const std::string column = clause.column != nullptr ? "." + column_of(clause).name : "";
+    out_.lost.push_back(fmt::format("{}{} {}", table_.name, column, clause.sql));
+    if (clause.kind == Clause::Kind::check)
+      return text_.replace(clause, "CHECK (1)");  // it may have a name, or be all of its element
+    if (clause.kind == Clause::Kind::default_value) return text_.replace(clause, "DEFAULT NULL");
+    text_.omit(clause);
+    if (clause.kind == Clause::Kind::generation) column_of(clause).generated = sql::Generated::no;
   }
 
-  void cut(sql::TokenSpan span, size_t position, std::string_view instead) {
-    const std::string column = position < table_.columns.size() ? "." + table_.columns[position].name : "";
-    out_.lost.push_back(fmt::format("{}{} {}", table_.name, column, s_.cut(span)));
-    edits_.replace(s_.tokens[span.first].offset, s_.tokens[span.last - 1].end(), std::string{instead});
+  sql::Column& column_of(const Clause& clause) {
+    return out_.table.columns.at(static_cast<size_t>(clause.column - text_.declared().columns.data()));
   }
 
   bool lacks(std::string_view expression) {
@@ -107,8 +84,7 @@ class TableCutter {
 
   const sql::Table& table_;
   const Defaults defaults_;
-  const sql::ParsedStatement s_;
-  sql::Edits edits_;
+  sql::TableText text_;
   PortableTable& out_;
   std::string columns_;
 };
@@ -137,16 +113,12 @@ PortableTable portable_table(const sql::Table& table, Defaults defaults) {
 }
 
 std::string without_stored_expressions(const sql::Table& table, std::string_view create) {
-  const sql::ParsedStatement s = sql::parse_statement(create);
-  sql::Edits edits{create};
-  const auto elements = s.is(1, "TABLE") ? table_elements(s) : std::vector<sql::TokenSpan>{};
-  for (size_t i = 0; i < std::min(elements.size(), table.columns.size()); ++i) {
-    if (table.columns[i].generated != sql::Generated::stored) continue;
-    const size_t as = sql::find_word(s, elements[i], "AS");
-    const sql::TokenSpan clause = generated_clause(s, {as, sql::skip_parentheses(s, as + 1, elements[i].last)});
-    edits.replace(s.tokens[clause.first].offset, s.tokens[clause.last - 1].end(), "");
+  sql::TableText text{create};
+  for (const sql::Column& column : table.columns) {
+    if (column.generated != sql::Generated::stored) continue;
+    if (const auto clause = text.generation_of(text.declared().column(column.name)); !clause.sql.empty()) text.omit(clause);
   }
-  return edits.apply();
+  return text.print();
 }
 
 sql::Table with_stored_values(sql::Table table) {

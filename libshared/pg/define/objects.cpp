@@ -31,12 +31,11 @@ bool is_relation_kind(std::string_view kind) {
 std::vector<AlterCommand::Action> fixing_names(const sql::Schema& schema, const std::string& name) {
   const sql::Table* const table = schema.find_table(name);
   if (table == nullptr || table->id >= temporary_ids || table->text || schema.find_view(name) != nullptr) return {};
-  const sql::ParsedStatement s = sql::parse_statement(table->sql);
   std::vector<sql::NamedConstraint> all = sql::named_constraints(*table, sql::foreign_keys(schema, *table));
   all.push_back({table->name + "_pkey", sql::key_constraint(*table, table->name + "_pkey")});
   std::vector<AlterCommand::Action> out;
-  for (const auto& [constraint, text] : all)
-    if (!text.empty() && !s.is(text.first, "CONSTRAINT"))
+  for (const auto& [constraint, declared] : all)
+    if (declared != nullptr && declared->name.empty())
       out.push_back(
           {.sql = fmt::format("ALTER TABLE {0} RENAME CONSTRAINT {1} TO {1}", sql::quote_name(name), sql::quote_name(constraint)),
            .column = {}});
@@ -58,7 +57,7 @@ std::optional<Command> renamed_key(const sql::Schema& schema, const std::string&
   for (const auto& [id, table] : schema.tables) {
     if (id >= temporary_ids || schema.find_view(table.name) != nullptr || table.primary_key.empty()) continue;
     for (const std::string_view name : {std::string_view{index}, place_of(schema, index).name})
-      if (beside(schema, table.name, place_of(schema, index).name) == index && !sql::key_constraint(table, name).empty())
+      if (beside(schema, table.name, place_of(schema, index).name) == index && sql::key_constraint(table, name) != nullptr)
         return ScriptCommand{"ALTER INDEX",
                              {fmt::format("ALTER TABLE {} RENAME CONSTRAINT {} TO {}", sql::quote_name(table.name),
                                           sql::quote_name(name), sql::quote_name(wanted))}};

@@ -8,10 +8,10 @@
 #include "pg/define/names.hpp"
 #include "pg/define/text.hpp"
 #include "sql/numbering/sequence.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema_text/create_text.hpp"
+#include "sql/schema_text/definition_text.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 
 namespace ddb::pg {
@@ -37,12 +37,6 @@ std::string loose_condition(const Partition& partition) {
   std::string outer;
   for (size_t i = 0; i + 1 < bounds.size(); ++i) outer = sql::partition_condition(bounds[i], outer);
   return sql::partition_condition("1", outer);
-}
-
-/// Removes a constraint, with the comma before it.
-void cut_out(const sql::ParsedStatement& s, sql::TokenSpan span, sql::Edits& edits) {
-  const size_t first = s.symbol(span.first - 1, ",") ? span.first - 1 : span.first;
-  edits.replace(s.tokens[first].offset, s.tokens[span.last - 1].end(), "");
 }
 
 /// Returns what follows CHECK, with its marks.
@@ -128,12 +122,11 @@ void OwnConstraints::remove(const std::string& condition) {
 }
 
 std::string OwnConstraints::create_text(const sql::Table& root) && {
-  const sql::ParsedStatement s = sql::parse_statement(root.sql);
-  sql::Edits edits{root.sql};
+  sql::TableText text{root};
   for (const auto& check : descriptor_of(root).checks)
-    if (check.serves_partitions) cut_out(s, check.tokens, edits);
+    if (check.serves_partitions) text.omit_constraint(check);
   for (const DeclaredKey& key : descriptor_of(root).foreign_keys)
-    if (serves_partitions(key)) cut_out(s, key.tokens, edits);
+    if (serves_partitions(key)) text.omit_constraint(key);
 
   const auto may_share = [&](const OwnConstraint& one) {
     return one.is_foreign_key && one.stored.empty() && std::ranges::count(children, one.condition) > 0;
@@ -142,17 +135,15 @@ std::string OwnConstraints::create_text(const sql::Table& root) && {
   for (const OwnConstraint& one : all)
     if (may_share(one)) ++sharers[one.element()];
   std::ranges::stable_partition(all, &OwnConstraint::is_partition_key);  // a row without a partition fails there
-  std::string added;
   for (OwnConstraint& one : all) {
     if (may_share(one) && sharers.at(one.element()) == children.size()) {
       if (one.condition != children.front()) continue;
       one.condition.clear(), one.name += sql::shared_key_suffix;
     }
     if (one.stored.empty()) one.stored = stored_name(one.name);
-    for (const std::string& element : one.root_elements()) added += ", " + element;
+    for (const std::string& element : one.root_elements()) text.add_constraint(element);
   }
-  edits.insert(s.tokens[sql::element_list(s).last].offset, added);
-  return edits.apply();
+  return text.print();
 }
 
 std::vector<sql::Index> own_indexes(const sql::Table& root, const Partition& partition) {
@@ -193,13 +184,12 @@ std::string key_as_index(const std::string& name, const std::string& table, cons
 }
 
 std::string without_unvalidated(const sql::Table& table) {
-  const sql::ParsedStatement s = sql::parse_statement(table.sql);
-  sql::Edits edits{table.sql};
+  sql::TableText text{table};
   for (const auto& check : descriptor_of(table).checks)
-    if (check.has_exceptions) cut_out(s, check.tokens, edits);  // only these let a change find a row that violates them
+    if (check.has_exceptions) text.omit_constraint(check);  // only these let a change find a row that violates them
   for (const DeclaredKey& key : descriptor_of(table).foreign_keys)
-    if (!key.valid) cut_out(s, key.tokens, edits);
-  return edits.apply();
+    if (!key.valid) text.omit_constraint(key);
+  return text.print();
 }
 
 void check_default_actions(const Partition& partition, const std::vector<OwnConstraint>& constraints) {

@@ -14,9 +14,9 @@
 #include "pg/type/defaults.hpp"
 #include "pg/type/types.hpp"
 #include "sql/numbering/sequence.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/default_text.hpp"
+#include "sql/schema_text/definition_text.hpp"
 #include "sql/schema_text/identities.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
@@ -72,23 +72,18 @@ class PartitionTables {
 
  private:
   void read_elements() {
-    const sql::ParsedStatement s = sql::parse_statement(root_.sql);
-    const sql::TableDescriptor& declared = descriptor_of(root_);
-    sql::Edits edits{root_.sql};
-    const auto cut_out = [&](sql::TokenSpan span) {
-      edits.replace(s.tokens[span.first].offset, s.tokens[span.last - 1].end(), "");
-    };
-    for (const auto& check : declared.checks) cut_out(check.tokens);
-    for (const auto& key : declared.foreign_keys) cut_out(key.tokens);
+    sql::TableText text{root_};
+    const sql::TableDescriptor& declared = text.declared();
+    for (const auto& check : declared.checks) text.omit_constraint(check);
+    for (const auto& key : declared.foreign_keys) text.omit_constraint(key);
     for (const auto& key : declared.keys) {
       if (!key.terms.empty()) keys_ += ", " + key.sql;
-      else if (!key.name.empty()) cut_out({key.tokens.first, key.body});
+      else text.omit_name(key);
     }
     for (const auto& column : declared.columns) {
-      const sql::TokenSpan value = column.default_value;
-      if (!value.empty()) cut_out({value.first - 1, value.last});
-      texts_.emplace_back(edits.apply(s.tokens[column.tokens.first].offset, s.tokens[column.tokens.last].offset),
-                          value.empty() ? "" : s.cut(value));
+      const sql::TableText::Clause clause = text.default_of(column);
+      if (!clause.sql.empty()) text.omit(clause);
+      texts_.emplace_back(text.print(column), clause.value);
     }
   }
 
@@ -101,10 +96,11 @@ class PartitionTables {
     };
     if (name.empty() && is_own(table.name + "_pkey")) name = free_name(table.name + "_pkey", is_own);
     if (name.empty()) return;
-    const sql::TableDescriptor::Key key = sql::TableDescriptor::decode(table.sql).primary_key();
-    if (key.tokens.empty() || !key.name.empty()) return;
-    const size_t place = sql::parse_statement(table.sql).tokens[key.tokens.first].offset;
-    table.sql.insert(place, "CONSTRAINT " + sql::quote_name(name) + " ");
+    sql::TableText text{table.sql};
+    const sql::TableDescriptor::Key& key = text.declared().primary_key();
+    if (!key.primary || !key.name.empty()) return;
+    text.rename_constraint(key, name);
+    table.sql = text.print();
   }
 
   /// A column's own NOT NULL stands behind that of its domain.

@@ -18,11 +18,11 @@
 #include "pg/translate/binding.hpp"
 #include "pg/translate/expression_words.hpp"
 #include "pg/type/list_text.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema_text/create_text.hpp"
+#include "sql/schema_text/definition_text.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
@@ -163,13 +163,12 @@ class Retranslator {
   }
 
   /// Gives the columns of an index the orders of their types. One that is not unique gives right answers in any order, so it waits for a new type.
-  void reorder(const sql::Index& one, const sql::ParsedStatement& s, sql::Edits& edits, std::string& words) const {
+  void reorder(const sql::Index& one, sql::IndexText& text, std::string& words) const {
     const sql::IndexDescriptor& declared = descriptor_of(one);
     const bool constrains = one.unique || declared.is_deferrable() || declared.exclusion;
     if (renews_ || one.tokens != sql::Tokens::none || (!constrains && retyped_ == nullptr)) return;
     const std::vector<sql::KeyColumn> keys = sql::declared_keys(table_, one);
-    const std::vector<sql::TokenSpan> terms = sql::split_row(s, sql::element_list(s));
-    for (size_t i = 0; i < std::min(keys.size(), terms.size()); ++i) {
+    for (size_t i = 0; i < std::min(keys.size(), declared.columns.size()); ++i) {
       const sql::Column* column = table_.column(keys[i].column);
       if (column == nullptr || (retyped_ != nullptr && !is_retyped(column))) continue;
       if (retyped_ != nullptr) column = retyped_->column(column->id);
@@ -181,8 +180,7 @@ class Retranslator {
       if (order == keys[i].type_order) continue;
       const std::string key =
           one.columns[i].expression.empty() ? queries::sql_name(column->name) : print(queries::with_equal_nulls(*column));
-      edits.replace(s.tokens[terms[i].first].offset, s.tokens[terms[i].last - 1].end(),
-                    key + sql::collate_clause(order) + (keys[i].descending ? " DESC" : ""));
+      text.set_key(i, key + sql::collate_clause(order) + (keys[i].descending ? " DESC" : ""));
       append(words, column->name);
     }
   }
@@ -205,25 +203,21 @@ class Retranslator {
 
   void index(const sql::Index& one) {
     const sql::IndexDescriptor& parts = descriptor_of(one);
-    const sql::ParsedStatement s = sql::parse_statement(one.sql);
-    sql::Edits edits{one.sql};
+    sql::IndexText text{one.sql};
     std::string words;
-    size_t place = 0;
-    const auto replace = [&](const std::string& sql, const std::optional<std::string>& now) {
-      const size_t at = parts.offsets.at(place++);
-      if (now) edits.replace(at, at + sql.size(), *now), append(words, shown_expression(sql, table_));
-    };
-    const auto where = [](const Expression& value, const sql::Table& table) { return stored_immutable(value, table); };
     for (size_t i = 0; i < std::min(parts.columns.size(), one.columns.size()); ++i) {
+      if (one.columns[i].expression.empty() || queries::has_equal_nulls(one)) continue;
       const auto key = [&](const Expression& value, const sql::Table& table) { return key_in_place_of(value, table, one, i); };
-      replace(parts.columns[i],
-              one.columns[i].expression.empty() || queries::has_equal_nulls(one) ? std::nullopt : again(parts.columns[i], key));
+      if (const auto now = again(parts.columns[i], key))
+        text.set_expression(i, *now), append(words, shown_expression(parts.columns[i], table_));
     }
-    if (!parts.where.empty()) replace(parts.where, again(parts.where, where));
-    reorder(one, s, edits, words);
-    if (!edits.empty())
+    const auto where = [](const Expression& value, const sql::Table& table) { return stored_immutable(value, table); };
+    if (const auto now = parts.where.empty() ? std::nullopt : again(parts.where, where))
+      text.set_where(*now), append(words, shown_expression(parts.where, table_));
+    reorder(one, text, words);
+    if (text.is_changed())
       out_.push_back({"index", one.name, words,
-                      (partition_ ? alter_ + "DROP CONSTRAINT " : "DROP INDEX ") + sql::quote_name(one.name), edits.apply()});
+                      (partition_ ? alter_ + "DROP CONSTRAINT " : "DROP INDEX ") + sql::quote_name(one.name), text.print()});
   }
 
   Reading reading_;

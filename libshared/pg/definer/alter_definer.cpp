@@ -195,7 +195,7 @@ void AlterDefiner::act(const AlterCommand& command, const AlterCommand::Action& 
   };
   const auto has_constraint = [&](const std::string& name) {
     if (table == nullptr || table->sql.empty() || name.empty()) return false;
-    return has_index_for(name) || !sql::key_constraint(*table, name).empty() ||
+    return has_index_for(name) || sql::key_constraint(*table, name) != nullptr ||
            std::ranges::count(sql::named_constraints(*table, sql::foreign_keys(*schema, *table)), name,
                               &sql::NamedConstraint::name) > 0;
   };

@@ -9,8 +9,8 @@
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/access/rights.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/schema/foreign_key.hpp"
+#include "sql/schema_text/definition_text.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/record_text.hpp"
@@ -223,18 +223,15 @@ void Definer::store_constraint_names(const std::string& name, std::string_view c
   const auto stored = schema_with(name);
   const sql::Table* const table = stored->find_table(name);
   if (table == nullptr || table->text) return;
-  const sql::ParsedStatement s = sql::parse_statement(table->sql);
-  sql::Edits edits{table->sql};
+  sql::TableText text{*table};
   bool changes = false;
-  for (const auto& [constraint, span] : sql::named_constraints(*table, sql::foreign_keys(*stored, *table))) {
-    const bool is_named = s.is(span.first, "CONSTRAINT");  // two columns of a domain have the same names
-    if (is_named && s.name(span.first + 1) == constraint) continue;
-    edits.replace(s.tokens[span.first].offset, s.tokens[span.first + (is_named ? 2 : 0)].offset,
-                  "CONSTRAINT " + sql::quote_name(constraint) + " ");
+  for (const auto& [constraint, declared] : sql::named_constraints(*table, sql::foreign_keys(*stored, *table))) {
+    if (declared->name == constraint) continue;  // two columns of a domain have the same names
+    text.rename_constraint(*declared, constraint);
     changes = changes || sql::is_digit(constraint.back()) ||
               (!column.empty() && sql::to_lower(constraint).contains(sql::to_lower(column)));
   }
-  if (changes) check_owner(*table, "table"), restate({{table->id, edits.apply()}});
+  if (changes) check_owner(*table, "table"), restate({{table->id, text.print()}});
 }
 
 }  // namespace ddb::pg

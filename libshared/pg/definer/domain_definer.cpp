@@ -11,7 +11,6 @@
 #include "pg/definer/planned_change.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/domains.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::pg {

@@ -6,10 +6,9 @@
 #include "pg/type/types.hpp"
 #include "pg/type/values.hpp"
 #include "pg/type/zone.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/rewrite/rewriter.hpp"
-#include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/definition_text.hpp"
 
 namespace ddb::pg {
 
@@ -54,17 +53,18 @@ std::optional<std::string> typed_default(std::string_view declared, std::string_
 
 std::string with_typed_defaults(const sql::Table& table, std::string_view create) {
   if (std::ranges::all_of(table.columns, &std::string::empty, &sql::Column::default_sql)) return std::string{create};
-  const sql::ParsedStatement s = sql::parse_statement(create);
-  sql::Edits edits{create};
-  const sql::TableDescriptor declared = sql::TableDescriptor::decode(create);
+  sql::TableText text{create};
+  const sql::ParsedStatement& s = text.statement();
   for (const sql::Column& column : table.columns) {
-    const auto [first, last] = declared.column(column.name).default_value;
+    const sql::TableDescriptor::Column& declared = text.declared().column(column.name);
+    const auto [first, last] = declared.default_value;
     if (first + 1 != last) continue;
     const bool is_text = s.tokens[first].kind == sql::TokenKind::string;
-    if (std::string typed = is_text ? typed_default(column.type, s.name(first)).value_or("") : own_moment(column); !typed.empty())
-      edits.replace(s.tokens[first].offset, s.tokens[first].end(), std::move(typed));
+    if (const std::string typed = is_text ? typed_default(column.type, s.name(first)).value_or("") : own_moment(column);
+        !typed.empty())
+      text.set_value(text.default_of(declared), typed);
   }
-  return edits.apply();
+  return text.print();
 }
 
 }  // namespace ddb::pg

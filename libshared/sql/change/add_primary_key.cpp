@@ -2,34 +2,20 @@
 
 #include <algorithm>
 
-#include "sql/parse/edits.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema/shadow_reader.hpp"
-#include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/definition_text.hpp"
 
 namespace ddb::sql {
 
-namespace {
-
-/// The type of a column in its table's text, if it is the bare word INTEGER: the one spelling that makes a rowid of a key.
-std::optional<Token> integer_type(const ParsedStatement& create, std::string_view column) {
-  const TokenSpan definition = column_definition(create, column);
-  const size_t type = definition.first + 1;
-  return type < definition.last && create.is(type, "INTEGER") ? std::optional{create.tokens[type]} : std::nullopt;
-}
-
-}  // namespace
-
 std::string text_with_key(const Table& table, const AddPrimaryKey& key) {
-  const ParsedStatement create = parse_statement(table.sql);
-  Edits edits{table.sql};
-  const auto integer = key.columns.size() == 1 ? integer_type(create, key.columns.front()) : std::nullopt;
-  if (integer) edits.replace(integer->offset, integer->end(), "INT");
-  edits.insert(create.tokens[element_list(create).last].offset, ", " + key.constraint);
-  return edits.apply();
+  TableText text{table};
+  if (key.columns.size() == 1) text.prevent_rowid(text.declared().column(key.columns.front()));
+  text.add_constraint(key.constraint);
+  return text.print();
 }
 
 std::optional<AddPrimaryKey> parse_add_primary_key(std::string_view ddl) {

@@ -7,7 +7,6 @@
 #include "sql/bind/sources.hpp"
 #include "sql/change/add_primary_key.hpp"
 #include "sql/numbering/sequence.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/syntax_tree.hpp"
@@ -18,6 +17,7 @@
 #include "sql/schema/in_doubt_schema.hpp"
 #include "sql/schema/shadow_catalog.hpp"
 #include "sql/schema/shadow_reader.hpp"
+#include "sql/schema_text/definition_text.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/policy_text.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -69,13 +69,6 @@ std::string free_name(const Table& table, const Schema& schema) {
   return name;
 }
 
-/// The table's definition under another name, with `edits` of it.
-std::string renamed(const ParsedStatement& create, Edits edits, const std::string& name) {
-  const Token& old = create.tokens[create.head.name.last - 1];
-  edits.replace(old.offset, old.end(), quote_name(name));
-  return edits.apply();
-}
-
 /// Expressions over the old row, by the ids of the columns that get their values.
 using ConvertedColumns = std::map<uint32_t, std::string>;
 
@@ -116,7 +109,7 @@ bool needs_new_rows(const ParsedStatement& s, const TableDescriptor& added, cons
 
 /// What becomes of the table's definition.
 struct RebuildChange {
-  Edits edits;
+  TableText text;
   ConvertedColumns values = {};
   std::set<uint32_t> generated = {};  // columns that get another expression
   bool new_values = false;
@@ -124,8 +117,7 @@ struct RebuildChange {
 
 /// ALTER [COLUMN] name TYPE ... USING value, SET EXPRESSION AS (value) or DROP EXPRESSION, which stands in `part`.
 /// False: it is none of these.
-Result<bool> change_column(const ParsedStatement& s, TokenSpan part, const ParsedStatement& create, const Table& table,
-                           RebuildChange& out) {
+Result<bool> change_column(const ParsedStatement& s, TokenSpan part, const Table& table, RebuildChange& out) {
   const size_t name = part.first + (s.is(part.first + 1, "COLUMN") ? 2 : 1);
   const bool drops = s.is(name + 1, "DROP") && s.is(name + 2, "EXPRESSION") && name + 3 == part.last;
   const bool generates = drops || (s.is(name + 1, "SET") && s.is(name + 2, "EXPRESSION") && s.is(name + 3, "AS") &&
@@ -144,32 +136,26 @@ Result<bool> change_column(const ParsedStatement& s, TokenSpan part, const Parse
       !fits)
     return std::unexpected(fits.error());
   if (converts && column->generated != Generated::no) out.values.erase(column->id);
-  if (converts) return replace_type(create, column->name, wanted->text, true, out.edits), true;
-  const TokenSpan value = descriptor_of(table).column(column->name).generation_tokens;
-  if (drops) {  // [GENERATED ALWAYS] AS (value) [STORED | VIRTUAL]
-    const size_t first = value.first - (create.is(value.first - 3, "ALWAYS") ? 4 : 2);
-    const size_t last = value.last + (create.is_any(value.last + 1, {"STORED", "VIRTUAL"}) ? 1 : 0);
-    out.edits.replace(create.tokens[first].offset, create.tokens[last].end(), "");
-    return out.values[column->id] = quote_name(column->name), true;
-  }
-  out.edits.replace(create.tokens[value.first - 1].offset, create.tokens[value.last].end(),
-                    std::string{s.cut({name + 4, part.last})});
+  if (converts) return replace_type(out.text, column->name, wanted->text, true), true;
+  const TableText::Clause generation = out.text.generation_of(out.text.declared().column(column->name));
+  if (!drops) return out.text.set_value(generation, s.cut({name + 4, part.last})), true;
+  out.text.omit(generation);
+  out.values[column->id] = quote_name(column->name);
   return true;
 }
 
-Result<std::optional<RebuildChange>> change_of(const ParsedStatement& s, const ParsedStatement& create, const Table& table) {
-  RebuildChange out{.edits = Edits{create.text}};
+Result<std::optional<RebuildChange>> change_of(const ParsedStatement& s, const Table& table) {
+  RebuildChange out{TableText{table}};
   if (const auto added = TableDescriptor::decode(s, s.head.added); !added.columns.empty() && needs_new_rows(s, added, table)) {
     if (added.primary_key().primary && !table.primary_key.empty()) return std::nullopt;  // SQLite says what is wrong
-    const TokenSpan last = column_definition(create, table.columns.back().name);
-    out.edits.insert(create.tokens[last.last - 1].end(), ", " + std::string{s.cut(s.head.added)});
+    out.text.add_column(s.cut(s.head.added));
     out.new_values = true;
     return out;
   }
   const TokenSpan actions{s.head.name.last, s.tokens.size()};
-  if (actions.first + 1 == actions.last && s.is(actions.first, "REBUILD")) return out.new_values = true, out;
+  if (actions.first + 1 == actions.last && s.is(actions.first, "REBUILD")) return out.new_values = true, std::move(out);
   for (const TokenSpan part : split_row(s, actions)) {
-    const auto changed = part.empty() ? false : change_column(s, part, create, table, out);
+    const auto changed = part.empty() ? false : change_column(s, part, table, out);
     if (!changed) return std::unexpected(changed.error());
     if (!*changed && out.new_values)
       return fail(SqlState::feature_not_supported, "only TYPE ... USING and SET EXPRESSION can be in one ALTER TABLE");
@@ -179,11 +165,9 @@ Result<std::optional<RebuildChange>> change_of(const ParsedStatement& s, const P
   if (out.new_values) return out;
   const auto wanted = parse_alter_table(s.text);
   if (!wanted) return std::nullopt;
-  const TokenSpan clause =
-      wanted->change == AlterTable::Change::drop_constraint ? key_constraint(table, wanted->name) : TokenSpan{};
-  if (clause.empty()) return std::nullopt;
-  const size_t first = create.symbol(clause.first - 1, ",") ? clause.first - 1 : clause.first;
-  out.edits.replace(create.tokens[first - 1].end(), create.tokens[clause.last - 1].end(), "");
+  const auto* const key = wanted->change == AlterTable::Change::drop_constraint ? key_constraint(table, wanted->name) : nullptr;
+  if (key == nullptr) return std::nullopt;
+  out.text.drop_constraint(*key);
   return out;
 }
 
@@ -196,10 +180,10 @@ std::optional<AddPrimaryKey> key_of_rebuild(const ParsedStatement& s) {
 
 /// The table's text after a change that keeps its values; empty: the statement is none.
 Result<std::string> text_after(const ParsedStatement& alter, const Table& table, const Schema& schema) {
-  if (parse_add_primary_key(alter.text)) {
-    const ParsedStatement create = parse_statement(table.sql);
-    const std::string key{alter.cut({alter.head.name.last + 1, alter.tokens.size()})};
-    return std::string{table.sql}.insert(create.tokens[element_list(create).last].offset, ", " + key);
+  if (const auto key = parse_add_primary_key(alter.text)) {
+    TableText text{table};
+    text.add_constraint(key->constraint);
+    return text.print();
   }
   const auto wanted = parse_alter_table(alter.text);
   if (!wanted || wanted->change == AlterTable::Change::expire || wanted->change == AlterTable::Change::index_comment) return "";
@@ -215,9 +199,9 @@ Result<std::optional<TemporaryRewrite>> rewrite_of_temporary(const ParsedStateme
   const Schema schema = copy.run(script) ? read_schema(copy.get(), {}).value_or(Schema{}) : Schema{};
   if (schema.tables.size() != 1) return std::nullopt;
   const Table& table = schema.tables.begin()->second;
-  auto change = change_of(alter, parse_statement(table.sql), table);
+  auto change = change_of(alter, table);
   const auto text = !change   ? std::unexpected(change.error())
-                    : *change ? (*change)->edits.apply()
+                    : *change ? (*change)->text.print()
                               : text_after(alter, table, schema);
   if (!text) return std::unexpected(text.error());
   const ParsedStatement create = parse_statement(*text);
@@ -242,8 +226,7 @@ Result<std::optional<TableRebuild>> rebuild_for(std::string_view ddl, const Sche
   if (table == nullptr) return std::nullopt;  // SQLite says so
   const auto key = table->primary_key.empty() ? key_of_rebuild(s) : std::nullopt;
   const std::string keyed = key ? text_with_key(*table, *key) : "";
-  const ParsedStatement create = parse_statement(key ? keyed : table->sql);
-  auto change = key ? std::optional{RebuildChange{.edits = Edits{create.text}}} : change_of(s, create, *table);
+  auto change = key ? std::optional{RebuildChange{TableText{keyed}}} : change_of(s, *table);
   if (!change) return std::unexpected(change.error());
   if (!*change) return std::nullopt;
   if (auto can = can_declare(*table); !can) return std::unexpected(can.error());
@@ -262,7 +245,8 @@ Result<std::optional<TableRebuild>> rebuild_for(std::string_view ddl, const Sche
   for (const Index& index : table->indexes)
     if (!index.sql.empty()) out.after.push_back(index.sql);
   if (auto taken = take_away_what_speaks_of(*table, schema, out); !taken) return std::unexpected(taken.error());
-  out.before.push_back(renamed(create, std::move((*change)->edits), out.name));
+  (*change)->text.rename(out.name);
+  out.before.push_back((*change)->text.print());
   return out;
 }
 

@@ -3,21 +3,19 @@
 #include <utility>
 
 #include "env/yield.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/row/sqlite_versions.hpp"
-#include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/definition_text.hpp"
 
 namespace ddb::sql {
 
 /// Stored rows come here too, and stages have checked the new ones.
 static std::string without_violated_checks(const Table& table) {
   if (!has_check_exceptions(table)) return table.sql;
-  const ParsedStatement s = parse_statement(table.sql);
-  Edits edits{table.sql};
-  for (const TableDescriptor::Check& check : descriptor_of(table).checks)
-    if (check.has_exceptions) edits.replace(s.tokens[check.condition.first].offset, s.tokens[check.condition.last].offset, "1");
-  return edits.apply();
+  TableText text{table};
+  for (const TableDescriptor::Check& check : text.declared().checks)
+    if (check.has_exceptions) text.set_condition(check, "1");
+  return text.print();
 }
 
 Result<std::unique_ptr<RealTable>> RealTable::open(const Table& table, Checks checks) {

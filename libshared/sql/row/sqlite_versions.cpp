@@ -7,19 +7,19 @@
 #include <optional>
 #include <utility>
 
-#include "sql/parse/edits.hpp"
 #include "sql/parse/foreign_messages.hpp"
 #include "sql/parse/statement.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/row/query.hpp"
 #include "sql/schema_text/default_text.hpp"
+#include "sql/schema_text/definition_text.hpp"
 #include "sql/schema_text/sqlite_features.hpp"
-#include "sql/schema_text/table_descriptor.hpp"
 
 namespace ddb::sql {
 
 namespace {
 
+using ClauseKind = TableText::Clause::Kind;
 using FeatureKind = SqliteFeature::Kind;
 
 /// Earlier parsers have a stack of 100 entries.
@@ -30,16 +30,12 @@ enum class TextUsage : uint8_t { declared, run };
 SqliteVersion running_sqlite() { return static_cast<SqliteVersion>(sqlite3_libversion_number()); }
 std::string minor_version_text(SqliteVersion version) { return fmt::format("{}.{}", version / 1'000'000, version / 1000 % 1000); }
 
-/// The DEFAULTs, generated columns and CHECKs of a CREATE TABLE, with their parentheses.
-std::vector<TokenSpan> expressions_of_table(const ParsedStatement& s) {
-  const TableDescriptor table = TableDescriptor::decode(s.text);
-  std::vector<TokenSpan> spans;
-  for (const TableDescriptor::Column& column : table.columns) {
-    if (!column.default_value.empty()) spans.push_back(column.default_value);
-    if (!column.generation.empty()) spans.push_back({column.generation_tokens.first - 1, column.generation_tokens.last + 1});
-  }
-  for (const TableDescriptor::Check& check : table.checks) spans.push_back({check.condition.first - 1, check.condition.last + 1});
-  return spans;
+/// The DEFAULTs and generated columns of a table, and then its CHECKs.
+std::vector<TableText::Clause> expressions_of_table(const TableText& text) {
+  std::vector<TableText::Clause> all = text.clauses();
+  std::erase_if(all, [](const TableText::Clause& one) { return one.kind == ClauseKind::collation; });
+  std::ranges::stable_partition(all, [](const TableText::Clause& one) { return one.kind != ClauseKind::check; });
+  return all;
 }
 
 /// Of a CREATE statement or an expression. SQLite 3.46 to 3.51 cannot tell, and answers yes for any deep text.
@@ -114,25 +110,23 @@ std::string local_trigger(const Trigger& trigger, TextUsage usage) {
 }
 
 std::string local_table(const Table& table, std::string_view create, TextUsage usage) {
-  const ParsedStatement s = parse_statement(create);
-  Edits edits{create};
-  for (const TokenSpan span : expressions_of_table(s)) {
-    const auto lacking = lacking_feature(s.cut(span), table.oldest_sqlite, usage);
+  TableText text{create};
+  for (const TableText::Clause& clause : expressions_of_table(text)) {
+    const auto lacking = lacking_feature(clause.value, table.oldest_sqlite, usage);
     if (!lacking) continue;
-    edits.replace(s.tokens[span.first].offset, s.tokens[span.last - 1].end(),
-                  s.is(span.first - 1, "DEFAULT") ? failing_value(lack_message("a DEFAULT of table " + table.name, *lacking))
-                                                  : marked_null());
+    const bool is_default = clause.kind == ClauseKind::default_value;
+    text.set_value(clause,
+                   is_default ? failing_value(lack_message("a DEFAULT of table " + table.name, *lacking)) : marked_null());
   }
-  return edits.apply();
+  return text.print();
 }
 
 Result<void> check_table_features(const Table& table, std::string_view create, TextUsage usage) {
   const std::string object = "table " + table.name;
   if (table.text) return check_features(object, table.sql, table.oldest_sqlite, usage);
-  const ParsedStatement s = parse_statement(create);
-  for (const TokenSpan span : expressions_of_table(s)) {
-    if (usage == TextUsage::run && s.is(span.first - 1, "DEFAULT")) continue;  // it fails only where it is used
-    if (auto can = check_features(object, s.cut(span), table.oldest_sqlite, usage); !can) return can;
+  for (const TableText text{create}; const TableText::Clause& clause : expressions_of_table(text)) {
+    if (usage == TextUsage::run && clause.kind == ClauseKind::default_value) continue;  // it fails only where it is used
+    if (auto can = check_features(object, clause.value, table.oldest_sqlite, usage); !can) return can;
   }
   return {};
 }

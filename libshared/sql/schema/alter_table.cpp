@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/assert.hpp"
 #include "sql/bind/comparison_traits.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/syntax_tree.hpp"
@@ -26,101 +27,75 @@ using Change = AlterTable::Change;
 
 /// `numbered`: it is the rowid, of which NOT NULL says nothing, and a DEFAULT only that it is an identity, that a client has dropped it, or
 /// which sequence is about to take over (sequence.hpp).
-std::string altered_column(const ParsedStatement& s, const TableDescriptor::Column& column, const AlterTable& wanted, bool numbered) {
+void alter_column(TableText& text, const AlterTable& wanted, bool numbered) {
   const ParsedStatement given = parse_statement(wanted.text);
   const bool is_about_numbers = wanted.change == Change::set_default && given.tree().root() != nullptr &&
                                 given.is_any(given.tree().root()->unwrapped().token, {"NULL", "nextval"});
   const bool counts = wanted.change == Change::type || wanted.change == Change::drop_default || is_about_numbers;
-  if (numbered && !counts) return std::string{s.text};
-  Edits edits{s.text};
-  const TokenSpan value = column.default_value.empty() ? TokenSpan{} : TokenSpan{column.default_value.first - 1, column.default_value.last};
-  const TokenSpan not_null = column.not_nulls.empty() ? TokenSpan{} : column.not_nulls.front();
-  const auto take_away = [&](TokenSpan clause) {
-    if (!clause.empty()) edits.replace(s.tokens[clause.first - 1].end(), s.tokens[clause.last - 1].end(), "");
-  };
-  const auto add = [&](const std::string& clause) { edits.insert(s.tokens[column.type.last - 1].end(), " " + clause); };
+  if (numbered && !counts) return;
+  const TableDescriptor::Column& column = text.declared().column(wanted.name);
   switch (wanted.change) {
     case Change::type:
-      replace_type(s, wanted.name, wanted.text, false, edits);
-      if (numbered) take_away(not_null);
+      replace_type(text, wanted.name, wanted.text, false);
+      if (numbered) text.drop_not_null(column);
       break;
-    case Change::set_default: take_away(value), add("DEFAULT " + wanted.text); break;
-    case Change::drop_default: take_away(value); break;
+    case Change::set_default: text.set_default(column, wanted.text); break;
+    case Change::drop_default: text.drop_default(column); break;
     case Change::set_not_null:
-      if (!wanted.text.empty()) take_away(not_null), add("NOT NULL " + wanted.text);
-      else if (not_null.empty()) add("NOT NULL");
+      if (!wanted.text.empty() || column.not_nulls.empty()) text.set_not_null(column, wanted.text);
       break;
-    case Change::drop_not_null: take_away(not_null); break;
+    case Change::drop_not_null: text.drop_not_null(column); break;
     default: break;
   }
-  return edits.apply();
 }
 
-/// CONSTRAINT name and what it is, CHECK or a foreign key; empty: there is none of that name and kind.
-TokenSpan named_constraint(const Table& table, const Schema& schema, std::string_view name) {
+/// A CHECK or a foreign key; nullptr: there is none of that name and kind.
+const TableDescriptor::Constraint* named_constraint(const Table& table, const Schema& schema, std::string_view name) {
   for (const NamedConstraint& one : named_constraints(table, foreign_keys(schema, table)))
-    if (same_name(one.name, name)) return one.text;
-  return {};
-}
-
-/// CONSTRAINT name NOT NULL; empty: there is none.
-TokenSpan named_not_null(const ParsedStatement& s, const Table& table, std::string_view name) {
-  for (const TableDescriptor::Column& column : descriptor_of(table).columns)
-    for (const TokenSpan clause : column.not_nulls)
-      if (s.is(clause.first, "CONSTRAINT") && same_name(s.name(clause.first + 1), name)) return clause;
-  return {};
+    if (same_name(one.name, name)) return one.declared;
+  return nullptr;
 }
 
 /// RENAME CONSTRAINT, of any kind.
-Result<std::string> with_constraint_renamed(const ParsedStatement& s, const AlterTable& wanted, const Table& table,
-                                            const Schema& schema) {
+Result<std::string> with_constraint_renamed(const AlterTable& wanted, const Table& table, const Schema& schema) {
   const auto find = [&](std::string_view name) {
-    const TokenSpan found = named_constraint(table, schema, name);
-    return found.empty() ? key_constraint(table, name) : found;
+    const TableDescriptor::Constraint* const found = named_constraint(table, schema, name);
+    return found != nullptr ? found : key_constraint(table, name);
   };
-  const TokenSpan there = find(wanted.name);
-  if (there.empty()) return std::unexpected(no_such_object(SqlState::undefined_object, "constraint", wanted.name));
-  if (wanted.text != wanted.name && !find(wanted.text).empty())
+  const TableDescriptor::Constraint* const there = find(wanted.name);
+  if (there == nullptr) return std::unexpected(no_such_object(SqlState::undefined_object, "constraint", wanted.name));
+  if (wanted.text != wanted.name && find(wanted.text) != nullptr)
     return fail(SqlState::duplicate_object, "such a constraint already exists: " + wanted.text);
-  Edits edits{table.sql};
-  const std::string name = quote_name(wanted.text);
-  if (!s.is(there.first, "CONSTRAINT")) edits.insert(s.tokens[there.first].offset, "CONSTRAINT " + name + " ");
-  else edits.replace(s.tokens[there.first + 1].offset, s.tokens[there.first + 1].end(), name);
-  return edits.apply();
+  TableText text{table};
+  text.rename_constraint(*there, wanted.text);
+  return text.print();
 }
 
 Result<std::string> altered_text(const AlterTable& wanted, const Table& table, const Schema& schema) {
-  const ParsedStatement s = parse_statement(table.sql);
+  if (wanted.change == Change::expire) return with_expiry_rule(table.sql, *table.find_column(wanted.name), wanted.text);
+  if (wanted.change == Change::comment) return with_comment(parse_statement(table.sql), wanted.name, wanted.text);
+  if (wanted.change == Change::rename_constraint) return with_constraint_renamed(wanted, table, schema);
+  TableText text{table};
   if (wanted.change < Change::add_check) {
     const Column* const column = table.find_column(wanted.name);
-    std::string text = altered_column(s, descriptor_of(table).column(wanted.name), wanted, column != nullptr && column->id == table.rowid_alias);
+    alter_column(text, wanted, column != nullptr && column->id == table.rowid_alias);
     for (const ExpiryRule& rule : expiry_rules(table))  // it may have gone with the clause behind it
-      if (same_name(rule.column, wanted.name)) return with_expiry_rule(text, *column, rule.stored_text());
-    return text;
+      if (same_name(rule.column, wanted.name)) return with_expiry_rule(text.print(), *column, rule.stored_text());
+    return text.print();
   }
-  if (wanted.change == Change::expire) return with_expiry_rule(table.sql, *table.find_column(wanted.name), wanted.text);
-  if (wanted.change == Change::comment) return with_comment(s, wanted.name, wanted.text);
-  if (wanted.change == Change::rename_constraint) return with_constraint_renamed(s, wanted, table, schema);
-  TokenSpan there = named_constraint(table, schema, wanted.name);
-  Edits edits{table.sql};
+  const TableDescriptor::Constraint* const there = named_constraint(table, schema, wanted.name);
   if (wanted.change == Change::drop_constraint) {
-    if (there.empty()) there = named_not_null(s, table, wanted.name);
-    if (there.empty()) {
+    if (there != nullptr) text.drop_constraint(*there);
+    if (there != nullptr || text.drop_named_not_null(wanted.name)) return text.print();
     Error error = no_such_object(SqlState::undefined_object, "constraint", wanted.name);
     error.hint = "an index is dropped by DROP INDEX";
     return std::unexpected(std::move(error));
   }
-    // One of the table goes with its comma.
-    const size_t first = s.symbol(there.first - 1, ",") ? there.first - 1 : there.first;
-    edits.replace(s.tokens[first - 1].end(), s.tokens[there.last - 1].end(), "");
-    return edits.apply();
-  }
-  if (!there.empty()) return fail(SqlState::duplicate_object, "such a constraint already exists: " + wanted.name);
-  const size_t close = element_list(s).last;
+  if (there != nullptr) return fail(SqlState::duplicate_object, "such a constraint already exists: " + wanted.name);
   std::string added = (wanted.change == Change::add_check ? "CHECK " : "FOREIGN KEY ") + wanted.text;
   if (!wanted.comment.empty()) added = with_comment_behind(parse_statement(added), 0, wanted.comment);
-  edits.insert(s.tokens[close].offset, ", CONSTRAINT " + quote_name(wanted.name) + " " + added);
-  return edits.apply();
+  text.add_constraint("CONSTRAINT " + quote_name(wanted.name) + " " + added);
+  return text.print();
 }
 
 Result<Table> with_index_comment(Table table, const AlterTable& wanted) {
@@ -159,79 +134,54 @@ std::vector<const Column*> checked_columns(const TableDescriptor::Check& check, 
 std::vector<NamedConstraint> named_constraints(const Table& table, const std::vector<ForeignKey>& keys) {
   std::vector<NamedConstraint> out;
   std::set<std::string> taken;
-  const auto add = [&](std::string name, const std::string& otherwise, TokenSpan text) {
+  const auto add = [&](std::string name, const std::string& otherwise, const TableDescriptor::Constraint& declared) {
     if (name.empty()) name = otherwise;
     const std::string base = name;
     for (int i = 1; !taken.insert(to_lower(name)).second; ++i) name = base + std::to_string(i);  // t_a_check, t_a_check1
-    out.push_back({std::move(name), text});
+    out.push_back({std::move(name), &declared});
   };
   for (const TableDescriptor::Check& check : descriptor_of(table).checks) {
     std::string column = check.columns.empty() ? "" : check.columns.front() + "_";
     if (const auto named = checked_columns(check, table); column.empty() && named.size() == 1) column = named.front()->name + "_";
-    add(check.name, table.name + "_" + column + "check", check.tokens);
+    add(check.name, table.name + "_" + column + "check", check);
   }
   for (const ForeignKey& key : keys) {
     if (key.child != &table) continue;
     std::string name = table.name;
     for (const size_t column : key.child_columns) name += "_" + table.columns[column].name;
-    add(key.name, name + "_fkey", key.text);
+    add(key.name, name + "_fkey", descriptor_of(key));
   }
   return out;
 }
 
-namespace {
-
-/// A key within a column's definition cannot have a collation of its own, so it moves behind the columns.
-void replace_key_order(const ParsedStatement& create, const TableDescriptor& table, std::string_view column, std::string_view order, Edits& edits) {
-  const TokenSpan definition = table.column(column).tokens;
-  for (const TableDescriptor::Key& key : table.keys) {
-    if (key.tokens.first > definition.first && key.tokens.first < definition.last && !order.empty()) {
-      edits.replace(create.tokens[key.tokens.first].offset, create.tokens[key.tokens.last - 1].end(), "");
-      edits.insert(create.tokens[element_list(create).last].offset,
-                   (key.name.empty() ? "," : ", CONSTRAINT " + quote_name(key.name)) +
-                       (key.primary ? " PRIMARY KEY (" : " UNIQUE (") + quote_name(column) + collate_clause(order) + ")" +
-                       (key.conflict_clause.empty() ? "" : " " + std::string{create.cut(key.conflict_clause)}));
-      continue;
-    }
-    for (const TokenSpan term : key.terms) {
-      const size_t i = term.first;
-      if (!same_name(create.name(i), column)) continue;
-      const bool is_collated = create.is(i + 1, "COLLATE");
-      if (order.empty() && !(is_collated && find_type_order(create.name(i + 2)) != nullptr)) continue;
-      edits.replace(create.tokens[i].offset, create.tokens[is_collated ? i + 2 : i].end(),
-                    quote_name(column) + collate_clause(order));
-    }
-  }
+const TableDescriptor::ForeignKey& descriptor_of(const ForeignKey& key) {
+  const auto& all = descriptor_of(*key.child).foreign_keys;
+  const auto found = std::ranges::lower_bound(all, key.text.first, {}, [](const auto& one) { return one.tokens.first; });
+  DDB_ASSERT(found != all.end() && found->tokens.first == key.text.first);
+  return *found;
 }
 
-}  // namespace
-
-void replace_type(const ParsedStatement& create, std::string_view column, const std::string& wanted, bool copies_rows, Edits& edits) {
-  const ParsedStatement words = parse_statement(wanted);
+std::string key_order_of_type(const std::string& type) {
+  const ParsedStatement words = parse_statement(type);
   const size_t count = words.tokens.size();
   const bool orders_keys = count > 2 && words.is(count - 2, "COLLATE") && find_type_order(words.name(count - 1)) != nullptr;
-  const std::string type{orders_keys ? words.cut({0, count - 2}) : wanted};
-  const TableDescriptor table = TableDescriptor::decode(create, element_list(create));
-  if (copies_rows) replace_key_order(create, table, column, orders_keys ? words.name(count - 1) : "", edits);
-  const auto [first, last] = table.column(column).type;
-  if (const std::string_view domain = find_domain_clause(create, column); !domain.empty()) {
-    const auto begin = static_cast<size_t>(domain.data() - create.text.data());
-    edits.replace(begin, begin + domain.size(), "");
-  }
-  if (last == first) edits.insert(create.tokens[last - 1].end(), " " + type);
-  else edits.replace(create.tokens[first].offset, create.tokens[last - 1].end(), type);
-  const size_t order = table.column(column).collate_clause.first;
-  const bool of_type = create.is(order + 1, "decimal") || (create.is(first, "citext") && create.is(order + 1, "NOCASE"));
-  if (order != 0 && of_type) edits.replace(create.tokens[order - 1].end(), create.tokens[order + 1].end(), "");
+  return orders_keys ? words.name(count - 1) : "";
 }
 
-TokenSpan key_constraint(const Table& table, std::string_view name) {
+void replace_type(TableText& text, std::string_view column, const std::string& type, bool copies_rows) {
+  const ParsedStatement words = parse_statement(type);
+  const std::string order = key_order_of_type(type);
+  if (copies_rows) text.set_key_order(column, order);
+  text.set_type(text.declared().column(column), order.empty() ? words.text : words.cut({0, words.tokens.size() - 2}));
+}
+
+const TableDescriptor::Key* key_constraint(const Table& table, std::string_view name) {
   for (const TableDescriptor::Key& key : descriptor_of(table).keys) {
     std::string usual = table.name;
     for (const std::string& column : key.columns) usual += "_" + column;
-    if (same_name(!key.name.empty() ? key.name : key.primary ? table.name + "_pkey" : usual + "_key", name)) return key.tokens;
+    if (same_name(!key.name.empty() ? key.name : key.primary ? table.name + "_pkey" : usual + "_key", name)) return &key;
   }
-  return {};
+  return nullptr;
 }
 
 namespace {
@@ -310,10 +260,9 @@ std::optional<AlterTable> AddedConstraint::present(const Schema& schema) const {
         std::ranges::find_if(on->second.indexes, [&](const Index& one) { return same_name(one.name, added.name); });
     return index == on->second.indexes.end() ? std::nullopt : parse_deferred_unique(parse_statement(index->sql));
   }
-  const ParsedStatement s = parse_statement(on->second.sql);
-  const TokenSpan there = named_constraint(on->second, schema, added.name);
-  if (there.empty()) return std::nullopt;
-  if (added.change == Change::add_check) now.text = s.cut({there.first + (s.is(there.first, "CONSTRAINT") ? 3 : 1), there.last});
+  const TableDescriptor::Constraint* const there = named_constraint(on->second, schema, added.name);
+  if (there == nullptr) return std::nullopt;
+  if (added.change == Change::add_check) now.text = parse_statement(on->second.sql).cut({there->body + 1, there->tokens.last});
   return now;
 }
 

@@ -3,15 +3,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "sql/parse/edits.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/rewrite/decimal_results.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
-#include "sql/schema_text/create_text.hpp"
-#include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/definition_text.hpp"
 
 namespace ddb::sql {
 
@@ -50,16 +48,13 @@ bool hook_errs(const Table& table) {
 
 /// The same table with rowids: its key is UNIQUE and NOT NULL.
 std::string with_rowid(std::string_view create_table, const Table& table) {
-  const ParsedStatement s = parse_statement(create_table);
-  const TableDescriptor declared = TableDescriptor::decode(s, element_list(s));
-  Edits edits{create_table};
-  edits.replace(s.tokens[element_list(s).last].end(), create_table.size(), table.strict ? " STRICT" : "");
-  const size_t key = declared.primary_key().body;
-  edits.replace(s.tokens[key].offset, s.tokens[s.is_any(key + 2, {"ASC", "DESC"}) ? key + 2 : key + 1].end(), "UNIQUE");
+  TableText text{create_table};
+  text.set_options(table.strict ? "STRICT" : "");
+  text.demote_primary_key();
   for (const KeyColumn& part : table.primary_key)  // a NOT NULL ON CONFLICT ... is to stay
-    if (const auto& column = declared.columns.at(table.position(part.column)); column.not_nulls.empty())
-      edits.insert(s.tokens[column.tokens.last - 1].end(), " NOT NULL");
-  return edits.apply();
+    if (const auto& column = text.declared().columns.at(table.position(part.column)); column.not_nulls.empty())
+      text.append_not_null(column);
+  return text.print();
 }
 
 /// What CHECKs and generated columns make of decimals.
@@ -94,14 +89,10 @@ Result<std::vector<std::string>> renamed_ddl(sqlite3* db, const Table& table) {
 }  // namespace
 
 std::string store_generated(std::string_view create_table) {
-  const ParsedStatement s = parse_statement(create_table);
-  Edits edits{create_table};
-  for (const TableDescriptor declared = TableDescriptor::decode(s, element_list(s)); const auto& column : declared.columns) {
-    if (column.generation.empty() || column.is_stored) continue;
-    const size_t close = column.generation_tokens.last;
-    edits.replace(s.tokens[close].end(), s.tokens[s.is(close + 1, "VIRTUAL") ? close + 1 : close].end(), " STORED");
-  }
-  return edits.apply();
+  TableText text{create_table};
+  for (const TableDescriptor::Column& column : text.declared().columns)
+    if (!column.generation.empty() && !column.is_stored) text.make_stored(column);
+  return text.print();
 }
 
 /// In a database that holds nothing else: a rename has SQLite read every object there is once more.

@@ -298,7 +298,7 @@ Executed DefinitionRunner::validate(const ParsedStatement& s) {
   std::string add = block_.postponed().statement_of_key(*table, name);
   for (const NamedConstraint& one : named_constraints(*table, foreign_keys(*schema, *table)))
     if (same_name(one.name, name) || same_name(name_within(*table, one.name), name))
-      add = fmt::format("{} ADD {}", alter, parse_statement(table->sql).cut(one.text));
+      add = fmt::format("{} ADD {}", alter, parse_statement(table->sql).cut(one.declared->tokens));
   if (add.empty()) return refuse(no_such_object(SqlState::undefined_object, "constraint", name));
   const std::string valid = parse_alter_table(add) ? with_validity(add, true) : add;  // other forms cannot be NOT VALID
   const auto wanted = valid != add ? parse_alter_table(valid) : std::nullopt;

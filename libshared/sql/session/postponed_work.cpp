@@ -3,11 +3,11 @@
 #include <algorithm>
 
 #include "sql/change/add_primary_key.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/parse/group_request.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema/twin_names.hpp"
+#include "sql/schema_text/definition_text.hpp"
 #include "sql/schema_text/stored_names.hpp"
 
 namespace ddb::sql {
@@ -47,57 +47,58 @@ bool is_called(const Table& table, const std::string& stored, std::string_view n
   return same_name(stored, name) || same_name(name_within(table, stored), name);
 }
 
-/// Gives a list of columns their present names. False: one has been dropped.
-bool rename_listed_columns(const ParsedStatement& s, TokenSpan list, const Table& was, const Table& is, Edits& edits) {
-  for (const TokenSpan term : split_row(s, list)) {
-    const std::string name = s.name(term.first);
-    if (was.find_column(name) == nullptr) continue;
-    const Column* const column = column_after(was, is, name);
+/// Calls `rename` with the place and the present name of each of these columns. False: one has been dropped.
+bool rename_listed_columns(const std::vector<std::string>& names, const Table& was, const Table& is, const auto& rename) {
+  for (size_t place = 0; place < names.size(); ++place) {
+    if (was.find_column(names[place]) == nullptr) continue;
+    const Column* const column = column_after(was, is, names[place]);
     if (column == nullptr) return false;
-    edits.replace(s.tokens[term.first].offset, s.tokens[term.first].end(), quote_name(column->name));
+    rename(place, column->name);
   }
   return true;
+}
+
+/// The primary or foreign key of an ALTER TABLE ... ADD; nullptr: SQLite will refuse the statement.
+const TableDescriptor::Constraint* added_key_of(const TableText& alter) {
+  const TableDescriptor& added = alter.declared();
+  const size_t first = alter.statement().head.added.first;
+  if (!added.keys.empty() && added.keys.front().tokens.first == first) return &added.keys.front();
+  return !added.foreign_keys.empty() && added.foreign_keys.front().tokens.first == first ? &added.foreign_keys.front() : nullptr;
 }
 
 /// An ALTER TABLE in the names that the table `was` has now, as the altered table or as a parent; empty: it is cancelled.
 std::string in_present_names(const PostponedWork& work, const Table& was, const Table* is) {
   const bool is_own = same_name(work.table, was.name);
   if (is_own && is == nullptr) return "";
-  const ParsedStatement s = parse_statement(work.ddl);
   if (name_of_added_key(work).empty()) return work.ddl;
-  const TokenSpan columns = element_list(s);
-  const size_t parent = columns.last + 2;
-  const bool is_parent = s.is(parent - 1, "REFERENCES") && same_name(s.name(parent), was.name);
-  if (is_parent && is == nullptr) return "";
-  Edits edits{work.ddl};
-  const auto rename_table = [&](size_t at) { edits.replace(s.tokens[at].offset, s.tokens[at].end(), quote_name(is->name)); };
-  if (is_own) rename_table(s.head.name.last - 1);
-  if (is_own && !rename_listed_columns(s, columns, was, *is, edits)) return "";
-  if (is_parent) rename_table(parent);
-  if (is_parent && s.symbol(parent + 1, "(")) {
-    const TokenSpan parent_columns{parent + 2, skip_parentheses(s, parent + 1, s.tokens.size()) - 1};
-    if (!rename_listed_columns(s, parent_columns, was, *is, edits)) return "";
+  TableText alter{work.ddl};
+  if (is_own) alter.rename(is->name);
+  if (const TableDescriptor::Constraint* const key = added_key_of(alter); is_own && key != nullptr) {
+    const auto rename = [&](size_t place, std::string_view name) { alter.rename_column(*key, place, name); };
+    if (!rename_listed_columns(key->columns, was, *is, rename)) return "";
   }
-  return edits.apply();
+  for (const TableDescriptor::ForeignKey& key : alter.declared().foreign_keys) {
+    if (!same_name(key.parent, was.name)) continue;
+    const auto rename = [&](size_t place, std::string_view name) { alter.rename_parent_column(key, place, name); };
+    if (is == nullptr || !rename_listed_columns(key.parent_columns, was, *is, rename)) return "";
+    alter.rename_parent(key, is->name);
+  }
+  return alter.print();
 }
 
 /// An ADD PRIMARY KEY after an ALTER COLUMN ... TYPE.
 std::string with_order_of_type(const std::string& ddl, const AlterTable& retyping) {
-  const std::string key = parse_add_primary_key(ddl).value().constraint;
-  const std::string head = "CREATE TABLE t (" + quote_name(retyping.name) + ", ", create = head + key + ")";
-  Edits edits{create};
-  replace_type(parse_statement(create), retyping.name, retyping.text, true, edits);
-  return ddl.substr(0, ddl.size() - key.size()) + edits.apply(head.size(), head.size() + key.size());
+  TableText alter{ddl};
+  alter.set_key_order(retyping.name, key_order_of_type(retyping.text));
+  return alter.print();
 }
 
 }  // namespace
 
 std::string with_constraint_name(const std::string& ddl, std::string_view name) {
-  const ParsedStatement s = parse_statement(ddl);
-  const size_t add = s.head.name.last, last = s.is(add + 1, "CONSTRAINT") ? add + 2 : add;
-  Edits edits{ddl};
-  edits.replace(s.tokens[add].end(), s.tokens[last].end(), " CONSTRAINT " + quote_name(name));
-  return edits.apply();
+  TableText alter{ddl};
+  if (const TableDescriptor::Constraint* const key = added_key_of(alter)) alter.rename_constraint(*key, name);
+  return alter.print();
 }
 
 /// A table that the block has dropped and created again moves in the place of the former, as it would stay in its group (GR7).

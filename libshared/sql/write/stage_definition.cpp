@@ -1,10 +1,8 @@
 #include "sql/write/stage_definition.hpp"
 
 #include "sql/condition/volatile_calls.hpp"
-#include "sql/parse/edits.hpp"
 #include "sql/parse/foreign_messages.hpp"
-#include "sql/schema_text/create_text.hpp"
-#include "sql/schema_text/table_descriptor.hpp"
+#include "sql/schema_text/definition_text.hpp"
 #include "sql/schema_text/typed_table.hpp"
 #include "sql/write/stage_set.hpp"
 #include "sql/write/typed_values.hpp"
@@ -24,32 +22,31 @@ std::string guard_of_exceptions(const Table& table) {
 
 std::string with_converted_defaults(const Table& table, std::string create) {
   if (!is_typed(table)) return create;
-  const ParsedStatement s = parse_statement(create);
-  Edits edits{s.text};
-  const TableDescriptor declared = TableDescriptor::decode(create);
+  TableText text{create};
+  const ParsedStatement& s = text.statement();
   for (const Column& column : table.columns) {
-    if (!s.is(1, "TABLE") || column.default_sql.empty() || column.id == table.rowid_alias) continue;
-    const TokenSpan span = declared.column(column.name).default_value;
-    if (span.empty()) continue;
-    const bool is_text = s.is_identifier(span.first) &&  // but in parentheses it would be a column
-                         !s.is_any(span.first, {"NULL", "TRUE", "FALSE", "CURRENT_TIMESTAMP", "CURRENT_DATE", "CURRENT_TIME"});
-    const std::string value = is_text ? quote_text(s.name(span.first)) : std::string{s.cut(span)};
-    edits.replace(s.tokens[span.first].offset, s.tokens[span.last - 1].end(), "(" + typed_value(table, column, value) + ")");
+    if (column.default_sql.empty() || column.id == table.rowid_alias) continue;
+    const TableDescriptor::Column& declared = text.declared().column(column.name);
+    const TableText::Clause clause = text.default_of(declared);
+    if (clause.sql.empty()) continue;
+    const size_t word = declared.default_value.first;
+    const bool is_text = s.is_identifier(word) &&  // but in parentheses it would be a column
+                         !s.is_any(word, {"NULL", "TRUE", "FALSE", "CURRENT_TIMESTAMP", "CURRENT_DATE", "CURRENT_TIME"});
+    const std::string value = is_text ? quote_text(s.name(word)) : std::string{clause.value};
+    text.set_value(clause, "(" + typed_value(table, column, value) + ")");
   }
-  return edits.apply();
+  return text.print();
 }
 
 std::string with_guarded_checks(sqlite3* db, const Schema& schema, const Table& stored, std::string create) {
-  const ParsedStatement s = parse_statement(create);
-  VolatileCalls calls{db, schema, s};
-  Edits edits{create};
-  for (const TableDescriptor table = TableDescriptor::decode(s, element_list(s)); const auto& check : table.checks) {
-    const TokenSpan whole{check.condition.first - 1, check.condition.last + 1};
-    if (!check.has_exceptions && !calls_routine(s.cut(whole)) && !calls.in(whole)) continue;
-    edits.insert(s.tokens[whole.first].end(), check.has_exceptions ? guard_of_exceptions(stored) : std::string{check_guard});
-    edits.insert(s.tokens[whole.last - 1].offset, std::string{check_guard_end});
+  TableText text{create};
+  VolatileCalls calls{db, schema, text.statement()};
+  for (const TableDescriptor::Check& check : text.declared().checks) {
+    if (check.has_exceptions) text.enclose_condition(check, guard_of_exceptions(stored), check_guard_end);
+    else if (calls_routine(check.expression) || calls.in(check.condition))
+      text.enclose_condition(check, check_guard, check_guard_end);
   }
-  return edits.apply();
+  return text.print();
 }
 
 }  // namespace ddb::sql

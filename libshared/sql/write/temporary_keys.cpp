@@ -6,12 +6,12 @@
 #include <set>
 #include <utility>
 
-#include "sql/parse/edits.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema/alter_table.hpp"
 #include "sql/schema/shadow_reader.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
@@ -106,15 +106,12 @@ Result<void> TemporaryKeys::drop_orphans() {
     const auto keys = foreign_keys(schema_);
     const auto orphan = std::ranges::find(keys, nullptr, &ForeignKey::parent);
     if (orphan == keys.end()) return {};
-    const ParsedStatement s = parse_statement(orphan->child->sql);
-    const size_t first =
-        s.symbol(orphan->text.first - 1, ",") ? orphan->text.first - 1 : orphan->text.first;  // one of the table: with its comma
-    Edits edits{orphan->child->sql};
-    edits.replace(s.tokens[first - 1].end(), s.tokens[orphan->text.last - 1].end(), "");
+    TableText child{*orphan->child};
+    child.drop_constraint(descriptor_of(*orphan));
     // Such a PRAGMA is done when it is prepared.
     if (const auto on = Query::prepare(db_, "PRAGMA writable_schema = ON"); !on) return std::unexpected(on.error());
     const auto update = Query::prepare(db_, "UPDATE temp.sqlite_schema SET sql = ?1 WHERE type = 'table' AND name = ?2");
-    const std::string text = edits.apply();
+    const std::string text = child.print();
     const std::vector<ValueView> values{std::string_view{text}, std::string_view{orphan->child->name}};
     const auto updated = update ? update->run(values) : std::unexpected(update.error());
     if (const auto off = Query::prepare(db_, "PRAGMA writable_schema = OFF"); !off) return std::unexpected(off.error());
