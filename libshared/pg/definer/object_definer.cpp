@@ -196,20 +196,16 @@ void ObjectDefiner::step(const std::string& name, const DeferForeignKey& change)
   lock(name);
   const auto schema = schema_with(name);
   const sql::Table& table = own_table(*schema, name);
-  const sql::ParsedStatement s = sql::parse_statement(table.sql);
-  for (const auto& [constraint, span] : sql::named_constraints(table, sql::foreign_keys(*schema, table))) {
+  for (const auto& [constraint, declared] : sql::named_constraints(table, sql::foreign_keys(*schema, table))) {
     if (sql::name_within(table, constraint) != change.name) continue;
     const auto& keys = descriptor_of(table).foreign_keys;
-    const auto key = std::ranges::find(keys, span.first, [](const auto& one) { return one.tokens.first; });
+    const auto key = std::ranges::find(keys, declared, [](const sql::TableDescriptor::Constraint& one) { return &one; });
     if (key == keys.end())
       stop("42809", fmt::format(R"(constraint "{}" of relation "{}" is not a foreign key constraint)", change.name, name));
-    sql::Edits edits{table.sql};
-    edits.replace(s.tokens[key->deferral.first - 1].end(), s.tokens[span.last - 1].end(),
-                  change.deferred     ? " DEFERRABLE INITIALLY DEFERRED"
-                  : change.deferrable ? " DEFERRABLE"
-                                      : "");
+    sql::TableText text{table};
+    text.set_deferral(*key, change.deferrable, change.deferred);
     must(session().check_deferred());  // what waits for the commit would be forgotten
-    return restate({{table.id, edits.apply()}});
+    return restate({{table.id, text.print()}});
   }
   stop("42704", is_missing("constraint \"" + change.name + "\" of relation", name));
 }
@@ -263,13 +259,12 @@ void ObjectDefiner::step(const std::string& name, const CommentOnConstraint& cha
       (!must(session().rights())->owns(table->id) && state().settings.strictness().allows(sql::Leniency::discarded_comment)))
     return;
   check_owner(*table, "table");
-  sql::TokenSpan tokens = sql::key_constraint(*table, change.name);
-  if (tokens.empty()) tokens = sql::key_constraint(*table, define::beside(*schema, name, change.name));
-  for (const auto& [constraint, span] : sql::named_constraints(*table, sql::foreign_keys(*schema, *table)))
-    if (sql::name_within(*table, constraint) == change.name) tokens = span;
-  const sql::ParsedStatement s = sql::parse_statement(table->sql);
-  const size_t body = tokens.first + (s.is(tokens.first, "CONSTRAINT") ? 2 : 0);
-  if (!tokens.empty()) restate({{table->id, sql::with_comment_behind(s, body, change.text)}});
+  const sql::TableDescriptor::Constraint* found = sql::key_constraint(*table, change.name);
+  if (found == nullptr) found = sql::key_constraint(*table, define::beside(*schema, name, change.name));
+  for (const auto& [constraint, declared] : sql::named_constraints(*table, sql::foreign_keys(*schema, *table)))
+    if (sql::name_within(*table, constraint) == change.name) found = declared;
+  if (found == nullptr) return;
+  restate({{table->id, sql::with_comment_behind(sql::parse_statement(table->sql), found->body, change.text)}});
 }
 
 void ObjectDefiner::step(const std::string& name, const ChangeView& change) {
