@@ -161,7 +161,7 @@ files_that_edit_text() {
 # The ceiling should only fall.
 test_expect_success 'no more files edit SQL by offsets, and no pass over a query or a change does' '
 	files_that_edit_text "$top" >found &&
-	test "$(wc -l <found)" -le 65 &&
+	test "$(wc -l <found)" -le 21 &&
 	! grep -E "^libshared/sql/(tree|bind|split|rewrite|condition|access|read|optimize|report|execute)/" found
 '
 

@@ -6,13 +6,12 @@
 #include "sql/bind/database_names.hpp"
 #include "sql/bind/relation_names.hpp"
 #include "sql/bind/sources.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/node_search.hpp"
 #include "sql/parse/text_definition.hpp"
 #include "sql/read/virtual_table.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/row/query.hpp"
-#include "sql/tree/build.hpp"
-#include "sql/tree/replacements.hpp"
 #include "sqlite/calls.hpp"
 #include "sqlite/connection.hpp"
 
@@ -251,7 +250,7 @@ bool aims_at_module_table(Connection& connection, const sql::ParsedStatement& st
 }
 
 std::string with_shown_schema(const Connection& connection, const sql::ParsedStatement& statement) {
-  sql::Replacements changes{statement};
+  sql::Edits edits{statement.text};
   for (const sql::SourceName& source : sql::sources_of(statement)) {
     std::string name = sql::to_lower(statement.name(source.name));
     const std::string database = source.schema == source.name ? "main" : statement.name(source.schema);
@@ -259,11 +258,10 @@ std::string with_shown_schema(const Connection& connection, const sql::ParsedSta
     const bool is_adopted = connection.beside.adopted().find(database) != nullptr;
     if ((!is_schema && name != "sqlite_sequence") || (is_attached(database.c_str()) && !is_adopted)) continue;
     if (is_schema && sql::same_name(database, "temp")) name = "sqlite_temp_schema";
-    if (const sql::SyntaxNode* const node = statement.tree().at(source.name))
-      changes.splice(*node, {is_adopted ? source.name : source.schema, source.name + 1},
-                     {sql::build::quoted(std::string{own_table_mark} + name)});
+    edits.replace(statement.tokens[is_adopted ? source.name : source.schema].offset, statement.tokens[source.name].end(),
+                  sql::quote_name(std::string{own_table_mark} + name));
   }
-  return changes.text();
+  return edits.apply();
 }
 
 /// Does nothing during a call of a module, whose own table might be dropped.

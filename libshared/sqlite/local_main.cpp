@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
+#include "sql/bind/database_names.hpp"
 #include "sql/bind/sources.hpp"
+#include "sql/parse/edits.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/rewrite/rewriter.hpp"
-#include "sql/tree/build.hpp"
-#include "sql/tree/replacements.hpp"
 #include "sqlite/connection.hpp"
 #include "sqlite/query_rows.hpp"
 #include "sqlite/reentrancy_guard.hpp"
@@ -26,13 +26,11 @@ bool can_take_alias(const sql::ParsedStatement& s, const sql::SourceName& source
 
 /// Puts `label` in the place of database.table before each column. False: no column is named so.
 bool relabel_columns(const sql::ParsedStatement& s, const std::string& database, const std::string& table,
-                     const std::string& label, sql::Replacements& changes) {
+                     const std::string& label, sql::Edits& edits) {
   bool found = false;
-  for (const sql::SyntaxNode& node : s.tree().nodes()) {
-    const size_t first = node.span.first;
-    if (!node.is(sql::NodeKind::column) || node.token != first + 4) continue;
-    if (!sql::same_name(s.name(first), database) || !sql::same_name(s.name(first + 2), table)) continue;
-    changes.splice(node, {first, first + 3}, {sql::build::quoted(label)});
+  for (const size_t i : sql::database_qualifiers(s)) {
+    if (!s.symbol(i + 3, ".") || !sql::same_name(s.name(i), database) || !sql::same_name(s.name(i + 2), table)) continue;
+    edits.overwrite(s.tokens[i].offset, s.tokens[i + 2].end(), label);
     found = true;
   }
   return found;
@@ -122,9 +120,9 @@ sql::SqlResult<sql::StatementResult> LocalMain::run(std::string_view sql, Answer
 }
 
 Result<std::string> LocalMain::with_shown_tables(const sql::ParsedStatement& s) const {
-  sql::Replacements changes{s};
+  sql::Edits edits{s.text};
   // A stored view or trigger can only name the tables of its own database.
-  if (s.head.kind == sql::StatementKind::create && !s.head.temporary && s.head.create_as.select.empty()) return changes.text();
+  if (s.head.kind == sql::StatementKind::create && !s.head.temporary && s.head.create_as.select.empty()) return edits.apply();
   const sql::SyntaxTree& tree = s.tree();
   for (const sql::SourceName& source : sql::sources_of(s)) {
     const std::string table = s.name(source.name);
@@ -134,13 +132,11 @@ Result<std::string> LocalMain::with_shown_tables(const sql::ParsedStatement& s) 
     if (connection_.beside.adopted().find(database) == nullptr) continue;
     const auto shown = connection_.beside.shown().show_eponymous(connection_, database, table);
     if (!shown) return shown;
-    sql::Replacements::Pieces name{sql::build::quoted(*shown)};
-    if (can_take_alias(s, source) && !relabel_columns(s, database, table, *shown, changes))
-      name.insert(name.end(), {sql::build::word("AS"), sql::build::quoted(table)});
-    if (const sql::SyntaxNode* const node = tree.at(source.name))
-      changes.splice(*node, {source.schema, source.name + 1}, std::move(name));
+    std::string name = sql::quote_name(*shown);
+    if (can_take_alias(s, source) && !relabel_columns(s, database, table, name, edits)) name += " AS " + sql::quote_name(table);
+    edits.replace(s.tokens[source.schema].offset, s.tokens[source.name].end(), std::move(name));
   }
-  return changes.text();
+  return edits.apply();
 }
 
 bool LocalMain::may_change(const std::string& attachment) const {

@@ -223,7 +223,7 @@ Result<std::optional<TableRebuild>> rebuild_for(std::string_view ddl, const Sche
   const size_t name = s.is(2, "main") && s.symbol(3, ".") ? 4 : 2;
   if (!s.is(0, "ALTER") || !s.is(1, "TABLE") || !s.is_name(name)) return std::nullopt;
   const Table* const table = schema.find_table(s.name(name));
-  if (table == nullptr) return std::nullopt;  // SQLite says so
+  if (table == nullptr || table->text) return std::nullopt;  // SQLite says what is wrong
   const auto key = table->primary_key.empty() ? key_of_rebuild(s) : std::nullopt;
   const std::string keyed = key ? text_with_key(*table, *key) : "";
   auto change = key ? std::optional{RebuildChange{TableText{keyed}}} : change_of(s, *table);

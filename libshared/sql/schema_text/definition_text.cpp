@@ -112,6 +112,8 @@ class DefinitionText::Layout {
 
   /// Constraints of the table need no commas between them, so an element keeps its comma until all of it is gone.
   void remove_constraint(TokenSpan constraint, bool keeps_gap) {
+    if (s_.is(constraint.last, "ON") && s_.is(constraint.last + 1, "CONFLICT"))
+      constraint.last += 3;  // SQLite ignores that of a CHECK
     keeps_gap ? replace(constraint, "") : drop(constraint);
     const TokenSpan element = *std::ranges::upper_bound(elements(), constraint.first, {}, &TokenSpan::last);
     const size_t removed = removed_tokens_[element.first] += constraint.last - constraint.first, comma = element.first - 1;
@@ -169,7 +171,8 @@ std::vector<DefinitionText::KeyPart> DefinitionText::key_parts() const {
   const ParsedStatement& s = statement();
   std::vector<TokenSpan> terms;
   if (s.head.tag == "CREATE INDEX") terms = layout().elements();
-  for (const TableDescriptor::Key& key : layout().table().keys) terms.append_range(key.terms);
+  if (creates_table(s))
+    for (const TableDescriptor::Key& key : layout().table().keys) terms.append_range(key.terms);
   std::vector<KeyPart> parts;
   for (const TokenSpan whole : terms) {
     if (whole.empty()) continue;
@@ -196,6 +199,7 @@ const TableDescriptor& TableText::declared() const { return layout().table(); }
 std::string TableText::print(const Column& column) const { return layout().print(column.tokens); }
 
 void TableText::add_column(std::string_view sql) {
+  DDB_ASSERT(!declared().columns.empty());
   layout().insert_behind(declared().columns.back().tokens.last - 1, fmt::format(", {}", sql));
 }
 
@@ -254,19 +258,23 @@ std::vector<TableText::Clause> TableText::clauses() const {
     return found == columns.end() ? nullptr : &*found;
   };
   std::vector<Clause> all;
-  const auto add_collations = [&](TokenSpan span) {
-    for (size_t i = find_word(s, span, "COLLATE"); i + 1 < span.last; i = find_word(s, {i + 2, span.last}, "COLLATE"))
-      all.push_back({Clause::Kind::collation, column_at(i), s.cut({i, i + 2}), s.at(i + 1)});
+  const auto add_collation = [&](size_t i) {
+    all.push_back({Clause::Kind::collation, column_at(i), s.cut({i, i + 2}), s.at(i + 1)});
   };
   for (const Column& column : columns) {
     for (const Clause& one : {default_of(column), generation_of(column)})
       if (!one.sql.empty()) all.push_back(one);
-    add_collations(column.tokens);
+    const TokenSpan span = column.tokens;
+    for (size_t i = find_word(s, span, "COLLATE"); i + 1 < span.last; i = find_word(s, {i + 2, span.last}, "COLLATE"))
+      add_collation(i);
   }
   for (const TableDescriptor::Check& check : declared().checks)
     all.push_back({Clause::Kind::check, column_at(check.body), s.cut({check.body, check.tokens.last}),
                    s.cut({check.body + 1, check.tokens.last})});
-  for (const TableDescriptor::Key& key : declared().keys) std::ranges::for_each(key.terms, add_collations);
+  for (const TableDescriptor::Key& key : declared().keys)
+    for (const TokenSpan term : key.terms)  // which may be in parentheses
+      for (size_t i = term.first; i + 1 < term.last; ++i)
+        if (s.is(i, "COLLATE")) add_collation(i);
   std::ranges::sort(all, {}, [](const Clause& one) { return one.sql.data(); });
   return all;
 }

@@ -129,7 +129,7 @@ class TableText : public DefinitionText {
 
   /// Adds one of the table, behind all others.
   void add_constraint(std::string_view sql);
-  /// Removes it with the spaces and comments before it. A comma goes with the last constraint that needs it.
+  /// Removes it with the spaces and comments before it. The comma before it is removed unless another constraint follows without one.
   void drop_constraint(const Constraint& constraint);
   /// The same, but those spaces and comments stay.
   void omit_constraint(const Constraint& constraint);

@@ -251,6 +251,15 @@ TEST_CASE("definition text: a change leaves all other spaces and comments") {
                      }) == "CREATE  TABLE  t (a UNIQUE)");
 }
 
+TEST_CASE("definition text: a CHECK takes its conflict clause along, and a key's COLLATE is found in parentheses") {
+  CHECK(after_change("CREATE TABLE t (a, CHECK (a) ON CONFLICT FAIL)", [](TableText& text, const auto& table) {
+          text.drop_constraint(table.checks.at(0));
+        }) == "CREATE TABLE t (a)");
+  CHECK(after_change("CREATE TABLE t (a, UNIQUE ((a COLLATE decimal)))", [](TableText& text, const auto&) {
+          text.omit(text.clauses().at(0));
+        }) == "CREATE TABLE t (a, UNIQUE ((a )))");
+}
+
 TEST_CASE("definition text: the key of an ALTER TABLE gets other names") {
   CHECK(after_change("ALTER TABLE main.t ADD FOREIGN KEY (a, b) REFERENCES p (x, y)", [](TableText& text, const auto& added) {
           const TableDescriptor::ForeignKey& key = added.foreign_keys.at(0);
