@@ -77,6 +77,14 @@ void replace_source(const ParsedStatement& s, const SyntaxNode& source, const Su
   if (const TokenSpan hint = index_hint_of(s, source); !hint.empty()) changes.splice(source, hint);
 }
 
+/// SQLite names a result by its text, which must not get the policies of a source within it.
+void keep_result_name(const ParsedStatement& s, const SyntaxNode& source, Replacements& changes) {
+  const SyntaxNode* outermost = nullptr;
+  for (const SyntaxNode* above = &source; above != nullptr; above = above->parent)
+    if (above->is(NodeKind::result)) outermost = above;
+  if (outermost != nullptr && outermost->token == SyntaxNode::no_token) changes.add_alias(*outermost, s.cut(outermost->span));
+}
+
 /// Whether a locking clause on the whole query applies to the table at this token. It does not in WITH and in expressions.
 bool yields_rows(const ParsedStatement& s, size_t token) {
   using enum NodeKind;
@@ -235,6 +243,7 @@ class Securer {
     const Table* const table = partition && is_restricted(&*partition, text.rights) ? &*partition : schema_.find_table(name);
     const View* const view = table == nullptr ? schema_.find_view(name) : nullptr;
     const SyntaxNode& node = *s.tree().at(source.name)->parent;
+    if (!text.stored) keep_result_name(s, node, changes);
     if (view != nullptr ? examiner_.check_unrestricted({{Right::select, name, {}}}, text.rights).has_value()
                         : !is_restricted(table, text.rights)) {
       if (!text.stored && table != nullptr) changes.qualify(node[0], "main");  // it is taken for a table from now on
@@ -437,6 +446,7 @@ class Securer {
                      Replacements& changes) {
     const DmlHead& change = text.head.dml;
     const ChangeClauses clauses{text.s, change};
+    const Table& policed = governing(table);
     ChangeGuard guard{clauses, table, changes};
     const bool inserts = text.head.kind == StatementKind::insert, deletes = text.head.kind == StatementKind::erase;
     const bool upserts = !clauses.upserts.empty() && !clauses.upserts.front().assignments.empty();
@@ -446,24 +456,25 @@ class Securer {
     constexpr std::string_view of_stored_row = " (USING expression)";
     if (!clauses.upserts.empty()) {
       if (same_name(alias, "excluded")) cannot("table " + table.name, "a policy needs the name excluded");
-      const build::Subtrees proposed = violations(tests_of_change(text, table, reads, "insert", true, "excluded"), table);
-      guard.check_conflicts(
-          proposed, upserts ? violations(tests_of_change(text, table, reads, "update", false, alias), table, of_stored_row)
-                            : build::Subtrees{});
+      const build::Subtrees proposed = violations(tests_of_change(text, table, reads, "insert", true, "excluded"), policed);
+      const RowTests stored = upserts ? tests_of_change(text, table, reads, "update", false, alias) : RowTests{};
+      const bool has_condition = upserts && clauses.upserts.front().where != nullptr;
+      guard.check_conflicts(proposed, violations(stored, policed, of_stored_row),
+                            has_condition ? tests_of(policed, "select", false, alias, text.rights) : RowTests{});
     }
     // MERGE skips no row that it has found.
     if (!inserts && is_locked_source(text.s, std::max(change.target.last, change.alias_clause.last) - 1)) {
-      const RowTests visible = tests_of(governing(table), "select", false, alias, text.rights);
+      const RowTests visible = tests_of(policed, "select", false, alias, text.rights);
       guard.restrict_rows(visible, comparisons,
-                          violations(tests_of(governing(table), command, false, alias, text.rights), table, of_stored_row));
+                          violations(tests_of(policed, command, false, alias, text.rights), policed, of_stored_row));
     } else if (!inserts) {
       guard.restrict_rows(tests_of_change(text, table, reads, command, false, alias), comparisons);
     }
     if (deletes) return;
     // RETURNING knows no alias, and cannot tell whether an upsert has found a row.
-    build::Subtrees check = violations(tests_of_change(text, table, reads, command, true, table.name), table);
-    if (upserts && !admits_no_row(tests_of(governing(table), "update", false, "updated", text.rights)))
-      check.append_range(violations(tests_of(governing(table), "update", true, table.name, text.rights), table));
+    build::Subtrees check = violations(tests_of_change(text, table, reads, command, true, table.name), policed);
+    if (upserts && !admits_no_row(tests_of(policed, "update", false, "updated", text.rights)))
+      check.append_range(violations(tests_of(policed, "update", true, table.name, text.rights), policed));
     guard.check_new_rows(check);
     out_.has_check = true;
   }

@@ -63,14 +63,20 @@ Replacements::Pieces ChangeGuard::checking_update(build::Subtrees of_proposed, b
           {.child = build::clause(NodeKind::where, {never})}};
 }
 
-void ChangeGuard::check_conflicts(const build::Subtrees& of_proposed, const build::Subtrees& of_found) {
+void ChangeGuard::check_conflicts(const build::Subtrees& of_proposed, const build::Subtrees& of_found, const RowTests& visible) {
   const ChangeClauses::Upsert& upsert = clauses_.upserts.front();
   if (upsert.assignments.empty()) {
     changes_.splice(clauses_.change, {upsert.action, upsert.action + 1}, checking_update(of_proposed, true));
   } else {
-    build::Subtrees branches = of_proposed;
-    branches.append_range(of_found);
-    guard(upsert.where, [&](const Subtree& own) { return case_or_else(branches, own); });
+    guard(upsert.where, [&](const Subtree& own) {
+      build::Subtrees branches = of_proposed;
+      if (!visible.empty()) {
+        branches.push_back(build::case_when(all_met(visible), build::fill<"NOT coalesce(_1, 0)">(own)));
+        branches.push_back(build::integer(0));
+      }
+      branches.append_range(of_found);
+      return case_or_else(std::move(branches), visible.empty() ? own : build::integer(1));
+    });
   }
   if (upsert.key == nullptr) return;
   Replacements::Pieces other_keys{build::word("ON"), build::word("CONFLICT"), build::word("DO")};

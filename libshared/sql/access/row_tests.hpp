@@ -38,7 +38,8 @@ class ChangeGuard {
   void restrict_rows(const RowTests& tests, const build::Subtrees& comparisons, const build::Subtrees& refusals = {});
   /// A row that is refused is so whether or not it meets another one, or its keys would tell which hidden rows there are. So every conflict
   /// leads to a DO UPDATE, whose WHERE checks the proposed row. `of_found`: branches for the stored row that the statement's own would update.
-  void check_conflicts(const build::Subtrees& of_proposed, const build::Subtrees& of_found);
+  /// `visible`: the tests for reading that row, if its DO UPDATE has a WHERE. That may skip a visible row, but never sees a hidden one (SE14).
+  void check_conflicts(const build::Subtrees& of_proposed, const build::Subtrees& of_found, const RowTests& visible);
   /// Adds a last result with these branches.
   void check_new_rows(const build::Subtrees& branches);
 
