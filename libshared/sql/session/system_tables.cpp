@@ -38,8 +38,18 @@ std::string new_numbers(const ParsedStatement& s) {
   const DmlHead& head = s.head.dml;
   const std::string number{s.head.kind == StatementKind::update ? s.cut(new_counter_value(s, head)) : "0"};
   if (number.empty()) return {};
-  const std::string where = head.where.empty() ? "" : " WHERE " + std::string{s.cut(head.where)};
-  return "SELECT name, CAST(" + number + " AS INTEGER) FROM sqlite_sequence" + where;
+  // The table comes last, so that it is no operand of an outer join.
+  return fmt::format("{0} SELECT {1}.name, CAST({2} AS INTEGER) FROM {3}{4} sqlite_sequence AS {1} {5}{6} {7}", s.cut(head.with),
+                     quote_name(head.alias.empty() ? head.table : head.alias), number, s.cut(head.from),
+                     head.from.empty() ? "" : ",", head.where.empty() ? "" : "WHERE ", s.cut(head.where),
+                     s.cut(head.order_limit));
+}
+
+/// A row that a join finds several times is changed once.
+void keep_one_for_each_name(std::vector<std::pair<std::string, int64_t>>& found) {
+  std::ranges::sort(found);
+  const auto repeated = std::ranges::unique(found, {}, &std::pair<std::string, int64_t>::first);
+  found.erase(repeated.begin(), repeated.end());
 }
 
 }  // namespace
@@ -71,9 +81,11 @@ Executed SystemTables::change_sequences(const ParsedStatement& s) {
   };
   NumberRows rows{place("name"), place("seq")};
   Delivery delivery{rows};
-  const std::string source = inserts ? fmt::format("SELECT * FROM ({})", s.cut(s.head.dml.source)) : new_numbers(s);
+  const std::string source =
+      inserts ? fmt::format("{} SELECT * FROM ({})", s.cut(s.head.dml.with), s.cut(s.head.dml.source)) : new_numbers(s);
   if (source.empty()) return refuse("of sqlite_sequence only seq can be changed", Code::refused);
   if (auto read = runner_.run({source}, delivery); !read) return read;
+  if (!s.head.dml.from.empty()) keep_one_for_each_name(rows.found);
   const auto schema = txn_.present_schema();
   for (const auto& [name, last] : rows.found) {
     const Table* const table = schema->find_table(name);
@@ -86,6 +98,8 @@ Executed SystemTables::change_sequences(const ParsedStatement& s) {
     if (!set) return std::unexpected(to_sql_error(set.error()));
   }
   StatementResult result = result_of(s);
+  if (!s.head.dml.returning.empty())
+    result.warnings.emplace_back("a change of sqlite_sequence returns no rows: query it instead");
   counters_.values().changes = result.changes = std::ssize(rows.found);
   counters_.values().total_changes += result.changes;
   return result;
