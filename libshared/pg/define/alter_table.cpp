@@ -382,6 +382,8 @@ void TableChanges::retype(const Text& text, const Node& node, Part part) {
       (counts || (sorts_alike && !may_have_numbers && !has_outdated_key(schema_, table, column) && keeps_values(from, to)))) {
     value.skip();
     retyping_->keeping.push_back(alter_ + change);
+  } else if (!value && found == table.columns.end()) {
+    stop("42703", fmt::format("column \"{}\" does not exist", name));
   } else if (value || converts_itself(from.oid, to.oid)) {
     check_no_equal_nulls(table, name, false);
     const Expression converted{text, value, {text.begin_of(value), part.end}};
