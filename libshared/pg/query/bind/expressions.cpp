@@ -23,6 +23,7 @@
 #include "pg/query/bind/result_name.hpp"
 #include "pg/query/bind/row_functions.hpp"
 #include "pg/query/bind/row_hashes.hpp"
+#include "pg/query/bind/session_values.hpp"
 #include "pg/query/bind/subqueries.hpp"
 #include "pg/query/bind/user_calls.hpp"
 #include "pg/query/bind/variables.hpp"
@@ -97,24 +98,10 @@ Value bind_pick(Binder& binder, const Node& node, Scope& scope) {
   return completed({.op = Op::pick, .kind = std::move(kind), .name = std::move(name), .operands = std::move(given)});
 }
 
-Value bind_session_value(Binder& binder, const Node& node, Scope& scope) {
-  const std::string word = result_name(node);
-  // SQLite lets a column have such a name without quotes. In a policy the column would then decide who the user is.
-  const bool is_policy = !binder.context.alias_prefix.empty();
-  if (auto column = is_policy && word != "user" ? std::nullopt : scope.column("", word, node.offset())) {
-    if (is_policy)
-      stop(SqlState::ambiguous_column, "user is ambiguous in a policy: write \"user\" for the column, or current_user",
-           node.offset());
-    return *std::move(column);
-  }
-  Value out = resolve_implied(binder, word, {});
-  out.kind.nullable = out.type() == oid::name;
-  return cast(binder, out, {.type = out.type(), .modifier = static_cast<int32_t>(node["typmod"].number())});
-}
-
 Value bind_any_operation(Binder& binder, const Node& node, Scope& scope) {
   const std::string_view kind = node["kind"].text();
   if (kind == "AEXPR_OP_ANY" || kind == "AEXPR_OP_ALL") return bind_any_of_array(binder, node, scope);
+  if (auto compared = bind_keyword_beside_namesake(binder, node, scope)) return *std::move(compared);
   const bool compares_row =
       node["lexpr"].is("RowExpr") && node["rexpr"]["subLinkType"].text() == "EXPR_SUBLINK" && kind != "AEXPR_NULLIF";
   return compares_row ? bind_row_comparison(binder, node, scope) : bind_operation(binder, node, scope);

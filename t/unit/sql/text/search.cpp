@@ -142,6 +142,7 @@ TEST_CASE("FT7, FT8, FT9: every way to ask, and to change what is found") {
            "BEGIN; SAVEPOINT s; DELETE FROM t; ROLLBACK TO s; INSERT INTO t(t) VALUES('rebuild'); COMMIT; SELECT printf('%.9g', "
            "rank) FROM t('red')",
            "ALTER TABLE t ADD COLUMN c",
+           "ALTER TABLE t ADD COLUMN c DEFAULT (random())",
            "CREATE INDEX i ON t(a)",
            "CREATE TABLE t_data(a)",
            "CREATE TABLE IF NOT EXISTS 't_data'(id INTEGER PRIMARY KEY, block BLOB)",

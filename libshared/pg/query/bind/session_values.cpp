@@ -1,0 +1,60 @@
+#include "pg/query/bind/session_values.hpp"
+
+#include <string>
+#include <utility>
+
+#include "pg/query/bind/conversions.hpp"
+#include "pg/query/bind/operators.hpp"
+#include "pg/query/bind/overloads.hpp"
+#include "pg/query/bind/result_name.hpp"
+#include "pg/query/bind/scope.hpp"
+
+namespace ddb::pg::queries {
+
+namespace {
+
+Value keyword_value(Binder& binder, const Node& node) {
+  Value out = resolve_implied(binder, result_name(node), {});
+  out.kind.nullable = out.type() == oid::name;
+  return cast(binder, out, {.type = out.type(), .modifier = static_cast<int32_t>(node["typmod"].number())});
+}
+
+/// Returns true if `other` names the column that the keyword would be taken for.
+bool is_keyword_beside_namesake(const Node& keyword, const Node& other, Scope& scope) {
+  if (!keyword.is("SQLValueFunction") || !other.is("ColumnRef")) return false;
+  const std::string word = result_name(keyword);
+  const Node& names = other.peek("fields");
+  if (names.back().text() != word) return false;
+  const Column* const named = scope.find(names.at(names.size() - 2).text(), word, keyword.offset());
+  return named != nullptr && named == scope.find("", word, keyword.offset());
+}
+
+}  // namespace
+
+Value bind_session_value(Binder& binder, const Node& node, Scope& scope) {
+  const std::string word = result_name(node);
+  // SQLite lets a column have such a name without quotes. In a policy the column would then decide who the user is.
+  const bool is_policy = !binder.context.alias_prefix.empty();
+  if (auto column = is_policy && word != "user" ? std::nullopt : scope.column("", word, node.offset())) {
+    if (is_policy)
+      stop(SqlState::ambiguous_column, "user is ambiguous in a policy: write \"user\" for the column, or current_user",
+           node.offset());
+    return *std::move(column);
+  }
+  return keyword_value(binder, node);
+}
+
+std::optional<Value> bind_keyword_beside_namesake(Binder& binder, const Node& node, Scope& scope) {
+  const Node &left = node.peek("lexpr"), &right = node.peek("rexpr");
+  const bool is_left = is_keyword_beside_namesake(left, right, scope);
+  if ((!is_left && !is_keyword_beside_namesake(right, left, scope)) || node["kind"].text() != "AEXPR_OP") return std::nullopt;
+  const auto operand = [&](const Node& side, bool is_keyword) {
+    if (!is_keyword) return binder.expression(side, scope);
+    side.skip();
+    return keyword_value(binder, side);
+  };
+  Value first = operand(node["lexpr"], is_left);
+  return apply_operator(binder, node["name"].back().text(), std::move(first), operand(node["rexpr"], !is_left), node.offset());
+}
+
+}  // namespace ddb::pg::queries
