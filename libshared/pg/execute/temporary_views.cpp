@@ -79,7 +79,7 @@ std::optional<std::string> with_present_columns(std::string_view view, std::stri
   auto made = bound_view(*std::move(text), {.text = "", .schema = now, .zone = zone, .callees = &callees});
   if (!made) return std::nullopt;
   if (!stored.is_bound()) made->query.references.clear(), made->results.clear();  // it reads temporary relations
-  std::string sql = made->encode();
+  std::string sql = printed_view(*made);
   return sql.insert(sql.find(' '), " TEMP");
 }
 
