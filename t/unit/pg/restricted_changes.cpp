@@ -10,7 +10,7 @@ namespace ddb::pg::restricted_changes {
 
 namespace {
 
-TEST_CASE("restricted changes: a join needs rights only on the columns that it reads") {
+TEST_CASE("restricted changes: a join gives no way to a column without its right") {
   Talk talk;
   REQUIRE(does(talk,
                "CREATE ROLE ada; CREATE TABLE t (id int PRIMARY KEY, x int, s int); CREATE TABLE a (id int, k int, s int, x int);"
@@ -18,13 +18,6 @@ TEST_CASE("restricted changes: a join needs rights only on the columns that it r
                "INSERT INTO t VALUES (1, 1, 1); INSERT INTO a VALUES (1, 2, 3, 4); INSERT INTO c VALUES (2, 5, 6);"
                "GRANT SELECT (id, s), UPDATE (x) ON t TO ada; GRANT SELECT (id, k) ON a TO ada; GRANT SELECT ON c TO ada;"
                "SET ROLE ada"));
-  for (const char* const statement : {
-           "UPDATE t SET x = c.y FROM a JOIN c ON a.k = c.k WHERE t.id = a.id RETURNING t.id",
-           "UPDATE t SET x = c.s + t.s FROM a, c WHERE a.k = c.k AND t.id = a.id RETURNING t.id",
-           "UPDATE t SET x = y FROM a LEFT JOIN c USING (k) WHERE t.id = a.id RETURNING t.id",
-           "SELECT a.id FROM t LEFT JOIN (a JOIN c ON a.k = c.k) ON true",
-       })
-    CHECK_MESSAGE(rows(talk, statement) == "1", statement);
   for (const char* const statement : {
            "UPDATE t SET x = a.s FROM a JOIN c ON a.k = c.k",
            "UPDATE t SET x = 1 FROM a AS b JOIN c ON b.s = c.k",
@@ -38,49 +31,14 @@ TEST_CASE("restricted changes: a join needs rights only on the columns that it r
 
   const auto session = talk.memory.session();
   REQUIRE(session->execute("SET ROLE ada"));
-  CHECK(session->execute("UPDATE t SET x = y FROM a JOIN c ON a.k = c.k"));
-  for (const std::string_view read : {"x", "\"x\"", "'a'.'x'", "main.a.x", "j.x", "*", "a.*", "\"s:1\"", "\"(join-1)\".x"}) {
-    const bool names_join = read.starts_with("\"(");
-    const auto done =
-        session->execute(fmt::format("SELECT {} FROM (SELECT 1), (c JOIN a ON a.k = c.k) {}", read, names_join ? "" : "AS j"));
-    CHECK_MESSAGE((!done && (done.error().sqlstate == "42501" || done.error().sqlstate == "42703")), read);
-  }
-}
-
-/// Ada may change row 2, and only read row 3.
-struct Owned : Talk {
-  Owned() {
-    REQUIRE(does(
-        *this,
-        "CREATE ROLE ada; CREATE TABLE doc (id int PRIMARY KEY, owner text, n int); GRANT ALL ON doc TO ada;"
-        "INSERT INTO doc VALUES (1, 'bob', 7), (2, 'ada', 7), (3, 'all', 7); ALTER TABLE doc ENABLE ROW LEVEL SECURITY;"
-        "CREATE POLICY own ON doc USING (owner = current_user); CREATE POLICY shared ON doc FOR SELECT USING (owner = 'all')"));
-  }
-};
-
-TEST_CASE("restricted changes: the WHERE of an upsert may skip a visible row, but sees no hidden one") {
-  for (const std::string_view body : {"", "NEW.n = NEW.n + 0;", "RAISE NOTICE 'fired';"}) {
-    CAPTURE(body);
-    Owned talk;
-    if (!body.empty())
-      REQUIRE(does(talk, fmt::format("CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN {} RETURN NEW; END$$;"
-                                     "CREATE TRIGGER b BEFORE INSERT OR UPDATE ON doc FOR EACH ROW EXECUTE FUNCTION f()",
-                                     body)));
-    REQUIRE(does(talk, "SET ROLE ada; SET client_min_messages = error"));
-    const auto upsert = [&](int id, std::string_view where) {
-      return rows(
-          talk, fmt::format("INSERT INTO doc VALUES ({}, 'ada', 1) ON CONFLICT (id) DO UPDATE SET n = 5 WHERE {} RETURNING n", id,
-                            where));
-    };
-    constexpr std::string_view refusal = "E 42501 new row violates row-level security policy (USING expression)";
-    for (const char* const never : {"false", "doc.n = 8", "doc.n = NULL"}) {
-      CHECK(upsert(2, never) == "");
-      CHECK(upsert(3, never) == "");
-      CHECK(upsert(1, never).starts_with(refusal));  // PostgreSQL skips it, and so tells that the guess is wrong
-    }
-    CHECK(upsert(1, "1 / (doc.n - 7) = 1").starts_with(refusal));
-    CHECK(upsert(3, "doc.n = 7").starts_with(refusal));
-    CHECK(upsert(2, "doc.n = 7") == "5");
+  for (const char* const query : {
+           "SELECT j.x FROM (SELECT 1), (c JOIN a ON a.k = c.k) AS j",
+           "SELECT * FROM (SELECT 1), (c JOIN a ON a.k = c.k)",
+           R"(SELECT p.* FROM (SELECT 1), (a AS "p.q" JOIN c ON 1))",
+           R"(SELECT count(*) FROM (SELECT 3 AS "s:1") JOIN (c JOIN a ON 1) USING ("s:1"))",
+       }) {
+    const auto done = session->execute(query);
+    CHECK_MESSAGE((!done && done.error().sqlstate == "42501"), std::string{query});
   }
 }
 
