@@ -383,7 +383,8 @@ void TableChanges::retype(const Text& text, const Node& node, Part part) {
     value.skip();
     retyping_->keeping.push_back(alter_ + change);
   } else if (!value && found == table.columns.end()) {
-    stop("42703", fmt::format("column \"{}\" does not exist", name));
+    if (!table.columns.empty()) stop("42703", fmt::format("column \"{}\" does not exist", name));
+    retyping_->keeping.push_back(alter_ + change);  // the table is missing, and IF EXISTS decides when the statement runs
   } else if (value || converts_itself(from.oid, to.oid)) {
     check_no_equal_nulls(table, name, false);
     const Expression converted{text, value, {text.begin_of(value), part.end}};

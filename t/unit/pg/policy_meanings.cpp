@@ -266,31 +266,26 @@ TEST_CASE("policies: no column takes the place of the user") {
     CHECK_FALSE(talk.memory.session()->execute(change));
   }
   REQUIRE(does(talk, "ALTER POLICY p ON doc USING (owner = current_user); ALTER TABLE doc ADD \"user\" text DEFAULT 'bob'"));
-  CHECK(rows(talk, "RESET ROLE; CREATE POLICY q ON doc USING (owner = user)").starts_with("E 42702"));
+  CHECK(rows(talk, "RESET ROLE; CREATE POLICY q ON doc USING (\"user\" = user)").starts_with("E 42702"));
   REQUIRE(does(talk, "RESET ROLE; ALTER POLICY p ON doc USING (\"user\" <> current_user AND owner = current_user)"));
   CHECK(rows(talk, "SET ROLE ada; SELECT id FROM doc") == "1");
 }
 
-TEST_CASE("policies: a keyword that is compared with the column of its name is the role, also in a view and a function") {
+TEST_CASE("policies: a view or a function that compares a keyword with the column of its name gets the role") {
   for (const std::string_view word : {"user", "current_user", "session_user", "current_role"}) {
-    for (const std::string& condition : {fmt::format("\"{0}\" = {0}", word), fmt::format("{0} = doc.\"{0}\"", word)}) {
-      CAPTURE(condition);
+    for (const std::string& source :
+         {fmt::format("doc WHERE \"{0}\" = {0}", word), fmt::format("doc WHERE {0} = doc.\"{0}\"", word),
+          fmt::format("doc d JOIN (SELECT 1) one ON true WHERE d.\"{0}\" = {0}", word)}) {
+      CAPTURE(source);
       Talk talk;
       share_functions();
-      REQUIRE(does(
-          talk,
-          fmt::format(R"(CREATE ROLE ada; CREATE TABLE doc (id int, "{0}" text); INSERT INTO doc VALUES (1, 'ada'), (2, 'bob');
-          CREATE VIEW mine AS SELECT id FROM doc WHERE {1};
-          CREATE FUNCTION total() RETURNS bigint RETURN (SELECT sum(id) FROM doc WHERE {1});
+      REQUIRE(does(talk, fmt::format(R"(CREATE ROLE ada; CREATE TABLE doc (id int, "{0}" text);
+          INSERT INTO doc VALUES (1, 'ada'), (2, 'bob'); CREATE VIEW mine AS SELECT id FROM {1};
+          CREATE FUNCTION total() RETURNS bigint RETURN (SELECT sum(id) FROM {1});
           GRANT ALL ON doc, mine TO ada; SET SESSION AUTHORIZATION ada)",
-                      word, condition)));
-      for (const std::string& query :
-           {"SELECT id FROM doc WHERE " + condition, std::string{"TABLE mine"}, std::string{"SELECT total()"}})
+                                     word, source)));
+      for (const std::string& query : {"SELECT id FROM " + source, std::string{"TABLE mine"}, std::string{"SELECT total()"}})
         CHECK_MESSAGE(rows(talk, query) == "1", query);
-      REQUIRE(does(talk, fmt::format("RESET SESSION AUTHORIZATION; ALTER TABLE doc ENABLE ROW LEVEL SECURITY;"
-                                     "CREATE POLICY p ON doc USING ({}); SET SESSION AUTHORIZATION ada",
-                                     condition)));
-      CHECK(rows(talk, "SELECT id FROM doc") == "1");
     }
   }
 }

@@ -42,6 +42,43 @@ TEST_CASE("restricted changes: a join gives no way to a column without its right
   }
 }
 
+/// Ada may change row 2, and only read row 3.
+struct Owned : Talk {
+  Owned() {
+    REQUIRE(does(
+        *this,
+        "CREATE ROLE ada; CREATE TABLE doc (id int PRIMARY KEY, owner text, n int); GRANT ALL ON doc TO ada;"
+        "INSERT INTO doc VALUES (1, 'bob', 7), (2, 'ada', 7), (3, 'all', 7); ALTER TABLE doc ENABLE ROW LEVEL SECURITY;"
+        "CREATE POLICY own ON doc USING (owner = current_user); CREATE POLICY shared ON doc FOR SELECT USING (owner = 'all')"));
+  }
+};
+
+TEST_CASE("restricted changes: the WHERE of an upsert may skip a visible row, but sees no hidden one") {
+  for (const std::string_view body : {"", "NEW.n = NEW.n + 0;", "RAISE NOTICE 'fired';"}) {
+    CAPTURE(body);
+    Owned talk;
+    if (!body.empty())
+      REQUIRE(does(talk, fmt::format("CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN {} RETURN NEW; END$$;"
+                                     "CREATE TRIGGER b BEFORE INSERT OR UPDATE ON doc FOR EACH ROW EXECUTE FUNCTION f()",
+                                     body)));
+    REQUIRE(does(talk, "SET ROLE ada; SET client_min_messages = error"));
+    const auto upsert = [&](int id, std::string_view where) {
+      return rows(
+          talk, fmt::format("INSERT INTO doc VALUES ({}, 'ada', 1) ON CONFLICT (id) DO UPDATE SET n = 5 WHERE {} RETURNING n", id,
+                            where));
+    };
+    constexpr std::string_view refusal = "E 42501 new row violates row-level security policy (USING expression)";
+    for (const char* const never : {"false", "doc.n = 8", "doc.n = NULL"}) {
+      CHECK(upsert(2, never) == "");
+      CHECK(upsert(3, never) == "");
+      CHECK(upsert(1, never).starts_with(refusal));  // PostgreSQL skips it, and so tells that the guess is wrong
+    }
+    CHECK(upsert(1, "1 / (doc.n - 7) = 1").starts_with(refusal));
+    CHECK(upsert(3, "doc.n = 7").starts_with(refusal));
+    CHECK(upsert(2, "doc.n = 7") == "5");
+  }
+}
+
 TEST_CASE("restricted changes: no result is named by the text of a policy") {
   Owned talk;
   REQUIRE(does(talk, "SET ROLE ada"));

@@ -24,9 +24,12 @@ bool is_keyword_beside_namesake(const Node& keyword, const Node& other, Scope& s
   if (!keyword.is("SQLValueFunction") || !other.is("ColumnRef")) return false;
   const std::string word = result_name(keyword);
   const Node& names = other.peek("fields");
-  if (names.back().text() != word) return false;
-  const Column* const named = scope.find(names.at(names.size() - 2).text(), word, keyword.offset());
-  return named != nullptr && named == scope.find("", word, keyword.offset());
+  if (!sql::same_name(names.back().text(), word)) return false;
+  const Column* const named = scope.find(names.at(names.size() - 2).text(), names.back().text(), other.offset());
+  const Column* const taken = named != nullptr ? scope.find("", word, keyword.offset()) : nullptr;
+  if (taken == nullptr) return false;
+  const Value &a = named->value, &b = taken->value;  // a join has copies of the columns of its sides
+  return named == taken || (a.op == Op::column && b.op == Op::column && a.source == b.source && a.name == b.name);
 }
 
 }  // namespace
@@ -46,8 +49,13 @@ Value bind_session_value(Binder& binder, const Node& node, Scope& scope) {
 
 std::optional<Value> bind_keyword_beside_namesake(Binder& binder, const Node& node, Scope& scope) {
   const Node &left = node.peek("lexpr"), &right = node.peek("rexpr");
+  if (!left.is("SQLValueFunction") && !right.is("SQLValueFunction")) return std::nullopt;
+  // Release 0.5.0 would take the column in a policy, so there a bare `user` stays refused.
+  if (!binder.context.alias_prefix.empty() || node["kind"].text() != "AEXPR_OP" ||
+      !is_comparison(node.peek("name").back().text()))
+    return std::nullopt;
   const bool is_left = is_keyword_beside_namesake(left, right, scope);
-  if ((!is_left && !is_keyword_beside_namesake(right, left, scope)) || node["kind"].text() != "AEXPR_OP") return std::nullopt;
+  if (!is_left && !is_keyword_beside_namesake(right, left, scope)) return std::nullopt;
   const auto operand = [&](const Node& side, bool is_keyword) {
     if (!is_keyword) return binder.expression(side, scope);
     side.skip();

@@ -1,5 +1,5 @@
 // Keywords that stand for a value of the session, such as current_user and localtime. SQLite reserves few of them, so a column of
-// such a name takes the keyword's place, except in a policy and in a comparison with that column.
+// such a name takes the keyword's place, except in a policy, and where an operator such as = compares the two.
 #pragma once
 
 #include <optional>
