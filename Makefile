@@ -184,6 +184,14 @@ endif
 # function, the linker keeps the first, however slow it is.
 $(call objects,libshared/console tools/ddb-console tools/ddb-status): private ALL_CXXFLAGS += $(if $(filter -O2,$(CXXFLAGS)),-Og)
 
+# A statement by key passes through these, in hundreds of short calls that move a string or copy a shared pointer.
+# To inline them saves a twentieth of its instructions.
+MORE_INLINING := early-inlining-insns=14 max-inline-insns-single=200 max-inline-insns-auto=40 inline-unit-growth=100
+ON_EACH_STATEMENT := codec proto net client txn pg.top pg.wire pg.protocol pg.session pg.execute \
+  sql.top sql.catalog sql.write sql.execute sql.session
+$(call objects,$(addprefix libshared/,$(ON_EACH_STATEMENT))): private ALL_CXXFLAGS += \
+  $(if $(findstring clang,$(CXX)),,$(addprefix --param=,$(MORE_INLINING)))
+
 # At -O2, g++ vectorizes only loops that need no test at run time.
 $(call objects,libshared/batch): private ALL_CXXFLAGS += -ftree-vectorize
 

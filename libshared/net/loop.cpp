@@ -122,7 +122,7 @@ struct Loop::Impl {
 
   void run_one() {
     if (in_turn && next_due == due.size()) take_posted(false);
-    if (in_turn) return std::exchange(due[next_due++], nullptr)();
+    if (in_turn) return auto(std::move(due[next_due++]))();
     hurried = lone_turns > lone_turns_min && lone_turns % lone_turns_min != 0 ? &io : nullptr;
     run_event();
     hurried = nullptr;

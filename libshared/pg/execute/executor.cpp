@@ -22,10 +22,11 @@ namespace {
 using sql::StatementKind;
 
 std::string tag_of(const sql::StatementResult& result) {
-  const auto counted = [](std::string verb, auto rows) {
+  const auto counted = [](std::string_view verb, auto rows) {
     const fmt::format_int digits{rows};
-    verb.append(digits.data(), digits.size());
-    return verb;
+    std::string tag{verb};
+    tag.append(digits.data(), digits.size());
+    return tag;
   };
   switch (result.kind) {
     case StatementKind::select: return counted("SELECT ", result.rows);

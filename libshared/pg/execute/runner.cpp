@@ -16,7 +16,13 @@ Tag Runner::run(Statement& statement, std::span<const sql::Parameter> parameters
   connection_->lock_timeout(state_.settings.lock_timeout());
   // It may lock rows before one of its functions waits for an advisory lock.
   state_.locks.begin_statement(connection_->has_locks() || statement.locks() || changes_rows(statement));
-  auto tag = timed([&] { return measure(statement, parameters, rows, alone); });
+  // What EXECUTE runs comes here by itself.
+  const bool is_measured =
+      state_.surroundings.statements != nullptr && !std::holds_alternative<ExecuteCommand>(statement.command);
+  auto tag = timed([&] {
+    return is_measured ? measure(statement, parameters, rows, alone)
+                       : performer_.perform_for_client(statement, parameters, rows, alone);
+  });
   if (!transaction_.is_open()) {
     transaction_.effects().end_transaction(tag.has_value());
     (void)connection_.isolate();  // a default may have changed, and what comes next may be no SQL of the client's
@@ -27,9 +33,6 @@ Tag Runner::run(Statement& statement, std::span<const sql::Parameter> parameters
 }
 
 Tag Runner::measure(Statement& statement, std::span<const sql::Parameter> parameters, Receiver& rows, bool alone) {
-  // What EXECUTE runs comes here by itself.
-  if (state_.surroundings.statements == nullptr || std::holds_alternative<ExecuteCommand>(statement.command))
-    return performer_.perform_for_client(statement, parameters, rows, alone);
   gateway::Statements::Run measured{*state_.surroundings.statements, monitor_.account()};
   const auto so_far = [this] { return connection_.is_open() ? connection_->rows_examined() : 0; };
   const uint64_t before = so_far();

@@ -157,10 +157,12 @@ SqlResult<void> ExtendedQuery::execute(const Execute& message, bool alone) {
   const uint64_t rows_max = message.rows_max == 0 ? UINT64_MAX : message.rows_max;
   if (!portal.started && statement->text.empty()) return put_plain(output_.bytes(), 'I'), SqlResult<void>{};
   if (auto may = planner_.may_run(*statement); !may) return may;
-  if (auto held = portals_.hold_before(*statement); !held) return held;
+  const auto* const copy = std::get_if<CopyCommand>(&statement->command);
+  if (portal.started || portal.cursor || copy != nullptr) {  // for the others, Runner::run() does this
+    if (auto held = portals_.hold_before(*statement); !held) return held;
+  }
   if (portal.started) return continue_portal(portal, rows_max);
-  if (const auto* copy = std::get_if<CopyCommand>(&statement->command); copy != nullptr && copy->from)
-    return copy_.begin(*statement, *copy, false);
+  if (copy != nullptr && copy->from) return copy_.begin(*statement, *copy, false);
   portal.started = true;
   const std::vector<sql::Parameter> parameters = std::move(portal.parameters);
   if (rows_max == UINT64_MAX) {  // it cannot be suspended

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/assert.hpp"
 #include "pg/define/refusals.hpp"
 #include "pg/execute/leniency_uses.hpp"
@@ -55,10 +57,11 @@ void Portals::end_transaction() {
 }
 
 void Portals::erase_undone() {
-  erase_where([](const auto& one) {
+  const auto is_undone = [](const All::value_type& one) {
     const auto& cursor = one.second.cursor;
     return cursor && cursor->declared && cursor->declared->expired();
-  });
+  };
+  if (std::ranges::any_of(portals_, is_undone)) erase_where(is_undone);  // every statement asks
 }
 
 void Portals::erase_where(const std::function<bool(const All::value_type&)>& goes) {

@@ -211,7 +211,7 @@ Result<bool> MessageReader::decode() {
   if (waiting() < size + 1) return false;
   FieldReader body{in.bytes(size - 4)};
   begin_ += size + 1;
-  read_body(type, body, front().emplace());
+  read_body(type, body, front().emplace(Sync{}));  // without an argument, all its bytes would be cleared
   if (!body.done() && !std::holds_alternative<Malformed>(*front())) front() = Malformed{type, "invalid message format"};
   return true;
 }

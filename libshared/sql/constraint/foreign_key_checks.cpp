@@ -645,10 +645,10 @@ void ForeignKeyChecks::abandon_statement() {
   if (!gone_.empty() || !gone_.keys.empty()) gone_ = {};
   forget_children();
   demands_.clear();
-  broken_ = {};
-  lacking_ = {};
+  if (!broken_) broken_ = {};
+  lacking_.reset();
   restricted_.clear();
-  restrained_ = {};
+  if (!restrained_) restrained_ = {};
 }
 
 Result<void> ForeignKeyChecks::check_deferred(uint64_t child, const FindParents& find) {
