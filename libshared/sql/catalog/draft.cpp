@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "base/assert.hpp"
@@ -25,6 +26,17 @@ std::vector<std::string> grown(const Schema& before, const Schema& after) {
     if (at != after.tables.end() && at->second.next_column_id != table.next_column_id) names.push_back(table.name);
   }
   return names;
+}
+
+/// A rollback to a savepoint brings back the tables and indexes that were dropped since, and the stores must not erase those.
+void erase_spans_in_use(std::vector<env::KeySpan>& spans, const Schema& schema) {
+  std::set<std::pair<Bytes, Bytes>> in_use;
+  for (const auto& [id, table] : schema.tables) {
+    std::vector<env::KeySpan> own = row_and_index_spans(table);
+    add_spans(table, own);
+    for (env::KeySpan& span : own) in_use.emplace(std::move(span.start), std::move(span.end));
+  }
+  std::erase_if(spans, [&](const env::KeySpan& span) { return in_use.contains({span.start, span.end}); });
 }
 
 }  // namespace
@@ -162,6 +174,7 @@ void Draft::undo_to(Mark mark) {
   DDB_ASSERT(undo_[mark] != nullptr);
   leave(*schema_, *undo_[mark]);
   schema_ = undo_[mark];
+  if (!left_behind_.empty()) erase_spans_in_use(left_behind_, *schema_);
   undo_.resize(mark);
   sifted_ = std::min(sifted_, mark);
   shadow_.reset();

@@ -318,3 +318,30 @@ TEST_CASE("a COMMIT that succeeds has made its index, whichever request goes una
     CHECK(ddb::test::run(*session, "INSERT INTO log VALUES(4, 1)").contains("UNIQUE constraint failed"));
   }
 }
+
+TEST_CASE("what a rollback to a savepoint brings back is not left to the stores to erase") {
+  for (const std::string_view table : {"t(a, b UNIQUE)", "t(a INTEGER PRIMARY KEY AUTOINCREMENT, b UNIQUE)"}) {
+    for (const std::string_view undone :
+         {"DROP TABLE t", "DROP INDEX i", "DROP INDEX i; DROP TABLE t", "DROP TABLE t; CREATE TABLE t(c)",
+          "DROP INDEX i; SAVEPOINT r; DROP TABLE t; ROLLBACK TO r"}) {
+      CAPTURE(table);
+      CAPTURE(undone);
+      Database database;
+      const auto session = database.session();
+      REQUIRE(script(*session, "BEGIN; CREATE TABLE " + std::string{table} +
+                                   "; CREATE INDEX i ON t(b, a); INSERT INTO t VALUES(1, 2);"
+                                   "SAVEPOINT s; " +
+                                   std::string{undone} + "; ROLLBACK TO s; COMMIT;") == "");
+      CHECK(left_to_stores(database) == (undone.contains("CREATE") ? 1 : 0));
+      CHECK(run(*session, "SELECT * FROM t") == "1|2\n");
+    }
+  }
+}
+
+TEST_CASE("what a transaction has made and dropped before a savepoint is left to the stores") {
+  Database database;
+  REQUIRE(script(*database.session(),
+                 "BEGIN; CREATE TABLE t(a); CREATE INDEX i ON t(a); INSERT INTO t VALUES(1); DROP INDEX i;"
+                 "SAVEPOINT s; DROP TABLE t; ROLLBACK TO s; COMMIT;") == "");
+  CHECK(left_to_stores(database) == 1);
+}
