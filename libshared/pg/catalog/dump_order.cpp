@@ -5,10 +5,12 @@
 #include <utility>
 
 #include "pg/catalog/constraints.hpp"
+#include "pg/define/partition_table.hpp"
 #include "pg/query/query.hpp"
 #include "pg/translate/binding.hpp"
 #include "pg/translate/view_source.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/trigger_descriptor.hpp"
 
 namespace ddb::pg {
 
@@ -37,13 +39,24 @@ void add_foreign_key(Rows& out, const ConstraintView& key) {
   if (const int64_t index = referenced_index(key); index != 0) out.add({in_constraint, key.oid, 0, in_class, index, 0, "n"});
 }
 
+/// A dump sets the state of a partition's copy after it has created the original. pg_dump may not know the copies between the two.
+void add_inherited_trigger(Rows& out, const Schema& schema, const sql::Trigger& trigger) {
+  const auto partition = Partition::find(schema, trigger.table);
+  const std::string& origin = descriptor_of(trigger).relation;
+  if (!partition || sql::same_name(origin, trigger.table)) return;
+  for (const sql::Trigger* const original : schema.triggers_of(origin))
+    if (original->name == trigger.name) out.add({in_trigger, oid_of(trigger.id), 0, in_trigger, oid_of(original->id), 0, "P"});
+}
+
 void add_triggers_and_policies(Rows& out, const Schema& schema) {
   std::set<std::pair<int64_t, std::string>> seen;  // a trigger is stored once for each event, and pg_trigger shows the first
   for (const auto& [id, trigger] : schema.triggers) {
     const auto relation = relation_number(schema, trigger.table);
     if (!relation) continue;
-    if (const auto said = trigger_command(trigger); said && seen.emplace(*relation, said->name).second)
-      out.add({in_trigger, oid_of(id), 0, in_class, *relation, 0, "a"});
+    const auto said = trigger_command(trigger);
+    if (!said || !seen.emplace(*relation, said->name).second) continue;
+    out.add({in_trigger, oid_of(id), 0, in_class, *relation, 0, "a"});
+    add_inherited_trigger(out, schema, trigger);
   }
   for (const auto& [id, policy] : schema.policies)
     if (!policy.is_switch() && schema.has_relation(policy.table))
