@@ -41,8 +41,23 @@ Result<std::shared_ptr<const ListRows>> SequenceTable::rows() {
 }
 
 void SequenceTable::end_transaction(bool committed) {
-  if (committed) return set_back_.clear();
-  for (const auto& [table, last] : std::exchange(set_back_, {})) {
+  savepoints_.clear();
+  if (committed) set_back_.clear();
+  else restore_counters(0);
+}
+
+void SequenceTable::change_savepoints(StatementKind kind, std::string_view name) {
+  if (set_back_.empty()) return;
+  if (kind == StatementKind::savepoint) return savepoints_.set(name, set_back_.size());
+  const size_t* const then = savepoints_.roll_back_to(name);
+  if (kind == StatementKind::rollback_to) restore_counters(then != nullptr ? *then : 0);
+  if (then == nullptr) savepoints_.clear();
+  else if (kind == StatementKind::release) savepoints_.release(name);
+}
+
+void SequenceTable::restore_counters(size_t kept) {
+  for (; set_back_.size() > kept; set_back_.pop_back()) {
+    const auto [table, last] = set_back_.back();
     lowered_.erase(table);
     (void)catalog_.row_ids().observe(table, last, true);
   }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sql/execute/execution_context.hpp"
+#include "sql/parse/savepoints.hpp"
 
 namespace ddb::sql {
 
@@ -32,14 +33,19 @@ class SequenceTable : private ExecutionContext {
   void note_set_back(uint64_t table, int64_t before) { set_back_.emplace_back(table, before); }
   /// After a rollback the rows with higher numbers are there again, so those counters return.
   void end_transaction(bool committed);
+  /// Follows SAVEPOINT, RELEASE and ROLLBACK TO, after which the counters return that were set back since.
+  void change_savepoints(StatementKind kind, std::string_view name);
 
  private:
   Result<std::shared_ptr<const ListRows>> rows();
+  /// Raises the counters again, except the first `kept` that were set back.
+  void restore_counters(size_t kept);
   static void write(sqlite3_context* context, int count, sqlite3_value** values);
 
   std::map<uint64_t, Counter> written_;
   std::map<uint64_t, Lowered> lowered_;
   std::vector<std::pair<uint64_t, int64_t>> set_back_;
+  Savepoints<size_t> savepoints_;  // sizes of `set_back_`; a savepoint from when that was empty is not among them
 };
 
 }  // namespace ddb::sql

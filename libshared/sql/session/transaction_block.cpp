@@ -35,6 +35,7 @@ SqlResult<void> TransactionBlock::change_savepoints(StatementKind kind, const st
   const auto changed = control_.change_savepoints(kind, name);
   if (changed && !*changed) return refuse(no_such_savepoint(name));
   if (changed) postponed_.change_savepoints(kind, name);
+  if (changed) executor_.sequence_table().change_savepoints(kind, name);
   return changed ? SqlResult<void>{} : std::unexpected(to_sql_error(changed.error()));
 }
 

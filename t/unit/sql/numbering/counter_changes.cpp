@@ -1,5 +1,6 @@
 // Changes of sqlite_sequence. The counters are those that sqlite3 gives.
 #include <doctest/doctest.h>
+#include <fmt/format.h>
 
 #include <string_view>
 #include <utility>
@@ -41,6 +42,24 @@ TEST_CASE("counters: a join changes each once, and RETURNING warns that it has n
   REQUIRE(done);
   CHECK(done->changes == 2);
   CHECK(done->warnings.size() == 1);
+}
+
+TEST_CASE("counters: a rollback to a savepoint raises those again that were set back since") {
+  constexpr std::string_view reset_t = "DELETE FROM t; DELETE FROM sqlite_sequence WHERE name = 't';";
+  constexpr std::string_view reset_u = "DELETE FROM u; DELETE FROM sqlite_sequence WHERE name = 'u';";
+  const std::pair<std::string, std::string_view> cases[]{
+      {fmt::format("SAVEPOINT s; {} {} ROLLBACK TO s;", reset_t, reset_u), "11|11\n"},
+      {fmt::format("{} SAVEPOINT s; {} ROLLBACK TO s;", reset_t, reset_u), "1|11\n"},
+      {fmt::format("SAVEPOINT s; {} SAVEPOINT s; {} RELEASE s; ROLLBACK TO s;", reset_t, reset_u), "11|11\n"},
+      {fmt::format("SAVEPOINT s; {} RELEASE s; SAVEPOINT s; ROLLBACK TO s;", reset_u), "11|1\n"}};
+  for (const auto& [work, wanted] : cases) {
+    CAPTURE(work);
+    Database database;
+    const auto session = database.session();
+    REQUIRE(script(*session, two_counters) == "");
+    REQUIRE(script(*session, "BEGIN;" + work + "COMMIT; INSERT INTO t VALUES (NULL); INSERT INTO u VALUES (NULL);") == "");
+    CHECK(run(*session, "SELECT max(t.id), max(u.id) FROM t, u") == wanted);
+  }
 }
 
 }  // namespace ddb::test::counter_change_tests
