@@ -166,7 +166,7 @@ std::string RelationDefiner::create(const CreateCommand& command, std::span<cons
       must(unplaced(define::caught([&] { return run_create(*Statement::of_sql(command.sql), parameters, alone); })));
   if (several) execute(command.after);
   if (several && own) commit();
-  note_at_commit(command.at_commit);
+  if (!there) note_at_commit(command.at_commit);
   for (const std::string& implied : command.notices) notice(Severity::debug, "00000", implied);
   return tag;
 }
