@@ -188,7 +188,7 @@ $(call objects,libshared/console tools/ddb-console tools/ddb-status): private AL
 # To inline them saves a twentieth of its instructions.
 MORE_INLINING := early-inlining-insns=14 max-inline-insns-single=200 max-inline-insns-auto=40 inline-unit-growth=100
 ON_EACH_STATEMENT := codec proto net client txn pg.top pg.wire pg.protocol pg.session pg.execute \
-  sql.top sql.catalog sql.write sql.execute sql.session
+  pg.query-print sql.top sql.parse sql.tree sql.catalog sql.write sql.execute sql.session
 $(call objects,$(addprefix libshared/,$(ON_EACH_STATEMENT))): private ALL_CXXFLAGS += \
   $(if $(findstring clang,$(CXX)),,$(addprefix --param=,$(MORE_INLINING)))
 

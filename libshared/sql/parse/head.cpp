@@ -41,8 +41,8 @@ bool ParsedStatement::is_any(size_t token, std::initializer_list<std::string_vie
 }
 
 bool ParsedStatement::contains(TokenSpan span, std::string_view word) const {
-  for (size_t i = span.first; i < span.last; ++i)
-    if (is_any(i, {word})) return true;
+  for (size_t i = span.first; i < std::min(span.last, tokens.size()); ++i)
+    if (tokens[i].size == word.size() && equal_nocase(at(i), word)) return true;
   return false;
 }
 

@@ -171,10 +171,11 @@ Replacements::Splice Replacements::splice_of(const SyntaxNode& child, const Subt
   for (const auto& [child, changed] : children) splices.push_back(splice_of(*child, changed));
   if (own != nullptr && !own->instead) splices.append_range(own->splices);
   // At one token, insertions come first. Then the widest splice hides those within it, and among equal ones the last counts.
-  std::ranges::stable_sort(splices, {},
-                           [](const Splice& one) { return std::tuple{one.span.first, !one.span.empty(), ~one.span.last}; });
+  const auto rank = [](const Splice& one) { return std::tuple{one.span.first, !one.span.empty(), ~one.span.last}; };
+  if (!std::ranges::is_sorted(splices, {}, rank)) std::ranges::stable_sort(splices, {}, rank);  // that would allocate
 
   Pieces pieces;
+  if (!splices.empty()) pieces.reserve(2 * splices.size() + 1);
   size_t token = node.span.first;
   const auto keep_until = [&](size_t end) {
     if (token < end) pieces.push_back({.written = {token, end}, .gap = gap_before(token)});

@@ -43,6 +43,14 @@ StatementPtr owned_copy(const ParsedStatement& s) {
   return {owned, &owned->parsed};
 }
 
+StatementWriter::StatementWriter(bool makes_tree) : makes_tree_{makes_tree} {
+  if (!makes_tree) return;
+  constexpr size_t usual_tokens = 32;  // to grow to that from nothing takes as long as to write them
+  text_.reserve(4 * usual_tokens);
+  tokens_.reserve(usual_tokens);
+  orphans_.reserve(usual_tokens / 2);
+}
+
 void StatementWriter::separate_from(char next) {
   if (!std::exchange(follows_dot_, false) && !text_.empty() && would_join(text_.back(), next)) text_ += ' ';
 }

@@ -33,7 +33,7 @@ class StatementWriter {
   };
 
   /// Without `makes_tree` it writes only the text.
-  explicit StatementWriter(bool makes_tree) : makes_tree_{makes_tree} {}
+  explicit StatementWriter(bool makes_tree);
 
   /// Returns the token's index. It gets a space before it if it would otherwise become one with the last.
   size_t token(TokenKind kind, std::string_view text);
