@@ -166,7 +166,7 @@ std::string RelationDefiner::create(const CreateCommand& command, std::span<cons
       must(unplaced(define::caught([&] { return run_create(*Statement::of_sql(command.sql), parameters, alone); })));
   if (several) execute(command.after);
   if (several && own) commit();
-  if (!there) note_at_commit(command.at_commit);
+  if (!there) note_at_commit(head, command.at_commit);
   for (const std::string& implied : command.notices) notice(Severity::debug, "00000", implied);
   return tag;
 }
@@ -194,10 +194,10 @@ bool RelationDefiner::index_partition(const std::string& create) {
   return true;
 }
 
-void RelationDefiner::note_at_commit(const OnCommit& action) {
+void RelationDefiner::note_at_commit(const sql::Head& create, const OnCommit& action) {
   if (action.deletes_rows) session().empty_at_commit();
   if (action.drop.empty()) return;
-  if (transaction().is_open()) transaction().effects().before_commit(action.drop);
+  if (transaction().is_open()) transaction().effects().drop_at_commit(create.object.back());
   else execute_own(action.drop);
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "pg/definer/definer.hpp"
+#include "sql/parse/head.hpp"
 
 namespace ddb::pg {
 
@@ -41,7 +42,7 @@ class RelationDefiner : public Definer {
   std::string truncate(const TruncateCommand& command);
   std::string alter_sequence(const SequenceCommand& command, bool alone);
   void note_population(const std::string& name, bool is_populated);
-  void note_at_commit(const OnCommit& action);
+  void note_at_commit(const sql::Head& create, const OnCommit& action);
   bool numbers_a_column(std::string_view sequence);
   std::string create_materialized(const MaterializedCommand& command);
   std::string refresh_materialized(const MaterializedCommand& command, bool alone);

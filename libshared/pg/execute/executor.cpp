@@ -129,8 +129,10 @@ Tag Executor::run_in_transaction(const Statement& statement, std::span<const sql
   if (statement.written.is_call) return "CALL";
   if (is_savepoint(statement)) transaction_.follow_savepoint(statement);
   if (statement.kind == StatementKind::create || statement.kind == StatementKind::drop ||
-      statement.kind == StatementKind::alter || statement.kind == StatementKind::explain)
+      statement.kind == StatementKind::alter || statement.kind == StatementKind::explain) {
     schemas_.note_definition(statement.sql());
+    transaction_.effects().follow_definition(statement.sql());
+  }
   return tag_of(*result);
 }
 
@@ -257,8 +259,10 @@ SqlResult<void> Executor::execute_own(const std::string& sql, sql::StatementOpti
   if (auto added = planner_.add_functions_for(sql); !added) return added;
   NoRows none;
   auto done = connection_->execute(sql, {}, none, options);
-  if (done && (done->kind == StatementKind::create || done->kind == StatementKind::drop || done->kind == StatementKind::alter))
+  if (done && (done->kind == StatementKind::create || done->kind == StatementKind::drop || done->kind == StatementKind::alter)) {
     schemas_.note_definition(sql);
+    transaction_.effects().follow_definition(sql);
+  }
   if (done) return {};
   done.error().position.reset();
   reword(done.error(), state_.timed_out);

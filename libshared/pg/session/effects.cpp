@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "sql/parse/head.hpp"
+
 namespace ddb::pg {
 
 namespace {
@@ -17,13 +19,32 @@ Effects::Effects(SessionState& state, SqlConnection& connection, TriggerSwitches
   connection.use(*this);
 }
 
+void Effects::follow_definition(std::string_view sql) {
+  if (doomed_.empty()) return;
+  const sql::ParsedStatement s = sql::parse_statement(sql);
+  if (s.head.object.empty()) return;
+  const size_t verb = s.head.name.last;
+  if (s.head.tag == "DROP TABLE") doomed_.push_back({.was = s.head.object.back()});
+  if (s.head.tag == "ALTER TABLE" && s.is(verb, "RENAME") && s.is(verb + 1, "TO"))
+    doomed_.push_back({s.head.object.back(), s.name(verb + 2)});
+}
+
+std::vector<std::string> Effects::dropped_at_commit() const {
+  std::vector<std::string> tables;
+  for (const NameChange& change : doomed_) {
+    const auto is_it = [&](const std::string& table) { return sql::equal_nocase(table, change.was); };
+    if ((change.was.empty() || std::erase_if(tables, is_it) > 0) && !change.is.empty()) tables.push_back(change.is);
+  }
+  return tables;
+}
+
 Effects::Mark Effects::mark() const {
   return {.settings = state_.settings.mark(),
           .locks = state_.locks.mark(),
           .notifications = notifications_.mark(),
           .switches = switches_.mark(),
           .restarts = restarts_.mark(),
-          .before_commit = before_commit_.size(),
+          .doomed = doomed_.size(),
           .after_commit = after_commit_.size(),
           .notices = notices_.mark()};
 }
@@ -33,7 +54,7 @@ void Effects::undo_to(const Mark& mark) {
   state_.settings.undo_to(mark.settings);
   notifications_.undo_to(mark.notifications);
   switches_.undo_to(mark.switches);
-  before_commit_.resize(std::min(before_commit_.size(), mark.before_commit));
+  doomed_.resize(std::min(doomed_.size(), mark.doomed));
   after_commit_.resize(std::min(after_commit_.size(), mark.after_commit));
 }
 
@@ -58,7 +79,7 @@ void Effects::unlock_since_savepoint() {
 
 void Effects::end_transaction(bool committed) {
   savepoints_.clear();
-  before_commit_.clear();
+  doomed_.clear();
   after_commit_.clear();
   restarts_.end_transaction(committed);
   notifications_.end_transaction(committed);  // under the locks, so that they order the notifications too

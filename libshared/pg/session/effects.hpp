@@ -34,7 +34,7 @@ class Effects final : public sql::AttemptWatcher {
     Notifications::Mark notifications{};
     size_t switches = 0;
     size_t restarts = 0;
-    size_t before_commit = 0;
+    size_t doomed = 0;
     size_t after_commit = 0;
     size_t notices = 0;
   };
@@ -43,9 +43,12 @@ class Effects final : public sql::AttemptWatcher {
           Notices& notices);
 
   SequenceRestarts& restarts() { return restarts_; }
-  /// Adds SQL that is to run just before the commit.
-  void before_commit(std::string sql) { before_commit_.push_back(std::move(sql)); }
-  std::vector<std::string> take_before_commit() { return std::exchange(before_commit_, {}); }
+  /// Notes a new temporary table with ON COMMIT DROP.
+  void drop_at_commit(std::string table) { doomed_.push_back({.is = std::move(table)}); }
+  /// Call it after each definition in SQLite's words, which may have renamed or dropped such a table.
+  void follow_definition(std::string_view sql);
+  /// Returns the present names of those tables.
+  std::vector<std::string> dropped_at_commit() const;
   /// Adds an action that is to run once the commit has succeeded, before locks are released.
   void after_commit(std::function<void()> action) { after_commit_.push_back(std::move(action)); }
   std::vector<std::function<void()>> take_after_commit() { return std::exchange(after_commit_, {}); }
@@ -72,6 +75,11 @@ class Effects final : public sql::AttemptWatcher {
   void copy_messages_to(sql::RowSink* sink) override;
 
  private:
+  /// A table with ON COMMIT DROP is created, renamed or dropped. A name is empty if there is no table.
+  struct NameChange {
+    std::string was = {}, is = {};
+  };
+
   void undo_to(const Mark& mark);
 
   SessionState& state_;
@@ -79,7 +87,7 @@ class Effects final : public sql::AttemptWatcher {
   Notifications& notifications_;
   Notices& notices_;
   SequenceRestarts restarts_;
-  std::vector<std::string> before_commit_;
+  std::vector<NameChange> doomed_;  // the oldest first, so that a rollback only has to shorten it
   std::vector<std::function<void()>> after_commit_;
   sql::Savepoints<Mark> savepoints_;
 };

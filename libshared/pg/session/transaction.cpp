@@ -54,9 +54,9 @@ sql::SqlResult<sql::StatementResult> Transaction::commit_session() {
   if (*lost)
     return refuse("40001", "the transaction has lost its locks: the gateway was out of touch for too long",
                   "Others may have them: run it again.");
-  for (const std::string& statement : effects_.take_before_commit()) {
+  for (const std::string& table : effects_.dropped_at_commit()) {
     schemas_.doubt_temporaries();
-    if (auto done = connection_->execute(statement); !done) return done;
+    if (auto done = connection_->execute("DROP TABLE IF EXISTS temp." + sql::quote_name(table)); !done) return done;
   }
   connection_->only_under(state_.locks.lease());  // the lease may end after has_lost()
   mind_changed_settings();

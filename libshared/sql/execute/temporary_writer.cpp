@@ -42,6 +42,7 @@ SqlResult<Outcome> TemporaryWriter::run(const BoundPlan& bound) {
   work_.triggers().statement() = {};
   if (!done) return std::unexpected(done.error());
   if (plan.tag == "CREATE TABLE") work_.temporary().note_made(newest);
+  if (plan.tag == "ALTER TABLE") work_.temporary().note_altered(parse_statement(sqlite3_sql(plan.main.get())));
   const bool defines = plan.as<TemporaryDdlPlan>() != nullptr;
   if (auto followed = defines ? follow_definition() : Result<void>{}; !followed)
     return std::unexpected(to_sql_error(followed.error()));

@@ -109,6 +109,16 @@ void Temporary::note_made(const std::string& newest) {
   emptied_.erase(made_);  // that was another table
 }
 
+void Temporary::note_altered(const ParsedStatement& alter) {
+  const size_t verb = alter.head.name.last;
+  if (!alter.is(verb, "RENAME") || !alter.is(verb + 1, "TO")) return;
+  const auto forget = [this](const std::string& table) {
+    return std::erase_if(emptied_, [&](const std::string& one) { return same_name(one, table); }) > 0;
+  };
+  forget(alter.name(verb + 2));  // a dropped table may have had that name
+  if (forget(alter.head.object.back())) emptied_.insert(alter.name(verb + 2));
+}
+
 void Temporary::empty_at_commit() {
   if (!made_.empty()) emptied_.insert(made_);
 }
@@ -130,21 +140,27 @@ Result<void> Temporary::empty_tables() {
 }
 
 Result<void> Temporary::savepoint(std::string_view name) {
-  return active_ ? run("SAVEPOINT " + savepoint_name(name)) : Result<void>{};
+  if (!active_) return {};
+  emptied_at_savepoints_.set(name, emptied_);
+  return run("SAVEPOINT " + savepoint_name(name));
 }
 
 Result<void> Temporary::release(std::string_view name) {
-  return active_ ? run("RELEASE " + savepoint_name(name)) : Result<void>{};
+  if (!active_) return {};
+  emptied_at_savepoints_.release(name);
+  return run("RELEASE " + savepoint_name(name));
 }
 
 Result<bool> Temporary::roll_back_to(std::string_view name) {
   if (!active_ || !changed_) return false;
   if (auto done = run("ROLLBACK TO " + savepoint_name(name)); !done) return std::unexpected(done.error());
+  if (const auto* const then = emptied_at_savepoints_.roll_back_to(name)) emptied_ = *then;
   return true;
 }
 
 bool Temporary::end(bool keep) {
   if (!std::exchange(active_, false)) return false;
+  emptied_at_savepoints_.clear();
   const bool undo = std::exchange(changed_, false) && !keep;
   if (sqlite3_get_autocommit(db_) != 0) return true;  // ON CONFLICT ROLLBACK has ended it
   if (undo) emptied_ = emptied_at_begin_;

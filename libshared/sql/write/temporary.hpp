@@ -12,6 +12,7 @@
 
 #include "base/result.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/savepoints.hpp"
 #include "sql/write/temporary_triggers.hpp"
 
 struct sqlite3;
@@ -57,6 +58,8 @@ class Temporary {
   std::string newest_table() const;
   /// A CREATE TABLE is over, before which `newest` was the newest table.
   void note_made(const std::string& newest);
+  /// Call it after each ALTER TABLE, so that a renamed table is still emptied at commits.
+  void note_altered(const ParsedStatement& alter);
   /// The table that the last CREATE TABLE has made, if any, has no rows from the end of this transaction on, nor from that of any later one.
   void empty_at_commit();
   bool is_emptied_at_commit(const std::string& table) const { return emptied_.contains(table); }
@@ -77,6 +80,7 @@ class Temporary {
   std::string made_;               // by the last CREATE TABLE; empty: it was there
   std::set<std::string> emptied_;  // names at each commit: of tables that are not there, too
   std::set<std::string> emptied_at_begin_;
+  Savepoints<std::set<std::string>> emptied_at_savepoints_;
 };
 
 }  // namespace ddb::sql

@@ -79,6 +79,7 @@ TEST_CASE("script: changes of views: CHECK OPTION, ON CONFLICT, DEFAULTs and rul
 TEST_CASE("script: changes of views have the owner's rights, and barriers hide rows (SE14)") { run_script("view-rights"); }
 TEST_CASE("script: a locale, and collations of users") { run_script("collations"); }
 TEST_CASE("script: cursors go backwards, and name rows to change") { run_script("cursors"); }
+TEST_CASE("script: ON COMMIT follows its table through renames, drops and savepoints") { run_script("on-commit"); }
 TEST_CASE("script: CREATE OPERATOR") { run_script("operators"); }
 TEST_CASE("script: CREATE AGGREGATE") { run_script("aggregates"); }
 TEST_CASE("script: GRANT and REVOKE of EXECUTE") { run_script("execute"); }
