@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -32,6 +33,11 @@ using RenamePolicy = std::function<Result<sql::Policy>(const sql::Schema& saved,
 /// `when`: the moment, for messages. Errors: not_found; refused: a table is being migrated; usage: a view cannot get another name.
 Result<ChosenObjects> choose_objects(const sql::Schema& saved, const std::vector<std::string>& names, const std::string& as,
                                      const std::string& when, const RenamePolicy& rename_policy = {});
+
+/// J44. Returns `saved` with the names that the chosen functions have in `present`, and with the calls of the chosen objects written
+/// for these; nullopt: it needs no change. All objects keep their ids. refused: a chosen object cannot be made to fit.
+using FitDefinitions = std::function<Result<std::optional<sql::Schema>>(const sql::Schema& saved, const sql::Schema& chosen,
+                                                                        const sql::Schema& present)>;
 
 struct FittedObjects {
   sql::Schema fresh;                                    // what the database lacks

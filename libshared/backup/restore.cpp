@@ -22,6 +22,7 @@
 #include "backup/renumbering.hpp"
 #include "backup/rights.hpp"
 #include "backup/size_watch.hpp"
+#include "backup/times.hpp"
 #include "base/brief.hpp"
 #include "cli/progress.hpp"
 #include "codec/archive.hpp"
@@ -542,6 +543,21 @@ Result<std::vector<std::string>> map_partition_rights(Selected& selected, const 
   return map.warnings();
 }
 
+/// J44. Chooses the objects again if their definitions have to change for the database.
+Result<void> fit_definitions(Selected& selected, const Wanted& wanted, const sql::Schema& present) {
+  sql::Schema& chosen = selected.databases.front().schema;
+  auto whole = wanted.fit_definitions ? wanted.fit_definitions(selected.whole, chosen, present) : std::nullopt;
+  if (!whole || !*whole) return whole ? Result<void>{} : std::unexpected(whole.error());
+  std::vector<std::string> names;  // a named function may have another one now
+  for (const std::string& name : wanted.tables) names.emplace_back((*whole)->relation_name(selected.whole.relation_id(name)));
+  selected.whole = **std::move(whole);
+  auto again = choose_objects(selected.whole, names, wanted.as, shown(selected.at), wanted.rename_policy);
+  if (!again) return std::unexpected(again.error());
+  chosen = std::move(again->schema);
+  selected.needed = std::move(again->needed);
+  return {};
+}
+
 /// As fit_objects(), by J43. Rows alone need nothing else from the backup.
 Result<FittedObjects> fit_exactly(Connection& connection, const Selected& selected, const sql::Schema& present, uint64_t number,
                                   bool merges) {
@@ -572,6 +588,7 @@ Result<Restored> restore_tables(Connection& connection, Archive& archive, const 
   const auto present =
       number ? sql::SchemaStore{MetaOfDatabase{connection.meta(), *number}.get()}.load() : std::unexpected(number.error());
   if (!present) return std::unexpected(present.error());
+  if (auto fit = fit_definitions(selected, wanted, present->schema); !fit) return std::unexpected(fit.error());
   auto fitted = wanted.exact ? fit_exactly(connection, selected, present->schema, *number, wanted.missing)
                              : fit_objects({saved.schema, selected.needed}, present->schema, wanted.missing);
   if (!fitted) return std::unexpected(fitted.error());

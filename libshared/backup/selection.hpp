@@ -23,6 +23,7 @@ struct Wanted {
   bool missing = false;               // tables that exist get the rows that they lack
   RenamePolicy rename_policy{};       // for `as`; empty: policies keep their texts
   PlanPartition plan_partition{};     // needed with `tables`
+  FitDefinitions fit_definitions{};   // for `tables`; empty: definitions keep their texts
   std::string into{};                 // the database that gets the tables; empty: the one that has the name `database` now
   bool exact = false;                 // refuse if the result would differ from the saved state (J43)
 

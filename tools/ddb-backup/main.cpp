@@ -23,6 +23,7 @@
 #include "backup/times.hpp"
 #include "bucket/bucket.hpp"
 #include "cli/ready.hpp"
+#include "pg/depend/fitted_definitions.hpp"
 #include "pg/depend/renamed_policy.hpp"
 #include "pg/depend/returned_partition.hpp"
 #include "pg/routine/library.hpp"
@@ -257,6 +258,7 @@ Result<void> restore(cli::Context& context, const Arguments& arguments) {
   backup::Wanted wanted = arguments.wanted;
   wanted.rename_policy = pg::depend::renamed_policy;
   wanted.plan_partition = pg::depend::returned_partition;
+  wanted.fit_definitions = pg::depend::fitted_definitions;
   if (!wanted.into.empty() && wanted.tables.empty())
     return fail(Code::usage, "--into is the database that gets single tables",
                 "name them with --table, or rename a database with --as");
