@@ -9,6 +9,7 @@
 #include "pg/define/create_view.hpp"
 #include "pg/define/definition_readers.hpp"
 #include "pg/define/dialect.hpp"
+#include "pg/define/dumped_calls.hpp"
 #include "pg/define/objects.hpp"
 #include "pg/define/options.hpp"
 #include "pg/define/sequence.hpp"
@@ -68,13 +69,22 @@ std::optional<Command> read_refused(const Text& text, const SqlError& error, std
   return again ? read_tree(again.text(), again.root(), warnings) : read_refused(again.text(), again.error(), warnings, depth + 1);
 }
 
+/// Returns the text of a view or a table with the present names of the functions in its dumped calls; empty: it needs no other.
+std::string with_present_callees(const Reading& reading, const Node* root) {
+  if (root == nullptr || root->is("ExplainStmt")) return {};
+  SourceEditor editor{reading.text};
+  return respell_dumped_calls(*root, reading.schema, editor) ? editor.text() : "";
+}
+
 /// `root`: nullptr if the grammar refuses the text with `error`.
 SqlResult<std::shared_ptr<Statement>> statement_of(const Reading& reading, const Node* root, const SqlError& error) {
   const Text text{reading};
   try {
     std::optional<Command> command;
     std::vector<std::string> warnings;
-    if (const std::string standard = in_standard_spelling(text); !standard.empty()) {
+    std::string standard = in_standard_spelling(text);
+    if (standard.empty()) standard = with_present_callees(reading, root);
+    if (!standard.empty()) {
       const Parsed again{standard, text};
       command = again ? read_tree(again.text(), again.root(), warnings) : read_refused(again.text(), again.error(), warnings);
     } else {

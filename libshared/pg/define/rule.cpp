@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "pg/define/dumped_calls.hpp"
 #include "pg/define/refusals.hpp"
 #include "pg/parse/folding.hpp"
 #include "pg/parse/source_editor.hpp"
@@ -33,6 +34,7 @@ class RuleReader {
     if (const sql::Table* const table = reading.schema.find_table(relation))
       for (const sql::Column& column : table->columns) columns_.push_back(column.name);
     else if (const sql::View* const view = reading.schema.find_view(relation)) columns_ = column_names_of(*view, reading);
+    respell_dumped_calls(root, reading.schema, editor_);
   }
 
   RuleCommand read() {

@@ -72,3 +72,24 @@ TEST_CASE("expiry rules and table groups are options of columns, which pg_dump p
   CHECK(does(talk, "ALTER TABLE t ALTER COLUMN tenant RESET (ddb.table_group)"));
   CHECK(rows(talk, options).empty());
 }
+
+TEST_CASE("a definition that is dumped as its translation finds a function whose types the dump has spelled otherwise") {
+  Talk talk;
+  CHECK(does(talk,
+             "CREATE SCHEMA shop; CREATE TYPE mood AS ENUM ('sad'); CREATE TABLE t (a int); CREATE TABLE log (a int);"
+             "CREATE FUNCTION g(x integer) RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN x + 1; END';"
+             "CREATE FUNCTION g(x bigint) RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN 0; END';"
+             "CREATE FUNCTION shop.h(x character varying, m public.mood) RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN 7; END'"));
+  CHECK(does(talk,
+             "CREATE RULE r AS ON INSERT TO t WHERE pg_call('g(int)', '', new.a) > 2 DO "
+             "INSERT INTO log VALUES (pg_call('g(int)', '', new.a)), (pg_call('shop.h(varchar(9), mood)', '', 'a', 'sad'))"));
+  CHECK(does(talk, "CREATE VIEW v AS SELECT pg_call('g(int4)', '', a) AS n FROM t"));
+  CHECK(does(talk, "CREATE TABLE u (a int DEFAULT pg_call('g(int)', '', 4), b int)"));
+  CHECK(does(talk, "INSERT INTO t VALUES (1), (2)"));
+  CHECK(rows(talk, "TABLE log") == "3 7");
+  CHECK(rows(talk, "TABLE v") == "2 3");
+  CHECK(rows(talk, "INSERT INTO u (b) VALUES (1) RETURNING a") == "5");
+  CHECK(rows(talk, "DROP FUNCTION shop.h").starts_with("E 2BP01"));
+  CHECK(does(talk, "ALTER FUNCTION shop.h RENAME TO k; INSERT INTO t VALUES (5)"));
+  CHECK(rows(talk, "TABLE log") == "3 7 6 7");
+}
