@@ -10,7 +10,7 @@
 
 #include "sql/catalog/catalog.hpp"
 #include "sql/execute/executor.hpp"
-#include "sql/session/integrity.hpp"
+#include "sql/session/check_tables.hpp"
 #include "sql/session/pragma.hpp"
 #include "sql/read/list_table.hpp"
 #include "sql/row/query.hpp"
@@ -115,17 +115,6 @@ Result<std::shared_ptr<const ListRows>> violations(Executor& executor) {
   }
   return list_of(std::move(all));
 }
-Result<std::shared_ptr<const ListRows>> findings(Executor& executor) {
-  ListRows rows;
-  for (const auto& [id, table] : executor.workspace().schema()->tables) {
-    if (!executor.privileges().may(Right::select, id)) continue;
-    const auto found = check_integrity(executor.transaction()->reader(), table, usual_findings_max);
-    if (!found) return std::unexpected(found.error());
-    for (const std::string& finding : *found) rows.push_back({Value{finding}, Value{table.name}});
-  }
-  if (rows.empty()) rows.push_back({Value{"ok"}, Value{}});
-  return list_of(std::move(rows));
-}
 
 Result<void> add_own(Executor& executor) {
   sqlite3* const db = executor.workspace().db();
@@ -146,7 +135,7 @@ Result<void> add_own(Executor& executor) {
   add("query_only", "query_only", one_number([&executor]() -> Result<int64_t> { return executor.settings().query_only ? 1 : 0; }));
   add("schema_version", "schema_version", one_number([&executor]() -> Result<int64_t> { return static_cast<int64_t>(executor.transaction().present_schema()->version); }));
   add("foreign_key_check", R"("table", rowid, parent, fkid, arg HIDDEN)", [&executor] { return violations(executor); }, 4);
-  for (const char* name : {"integrity_check", "quick_check"}) add(name, std::string{name} + ", arg HIDDEN", [&executor] { return findings(executor); }, 1);
+  if (rc == SQLITE_OK) rc = add_check_tables(executor);
   return rc == SQLITE_OK ? Result<void>{} : std::unexpected(sqlite_error(db));
 }
 

@@ -92,3 +92,11 @@ TEST_CASE("what cannot be temporary") {
   CHECK(run(*session, "CREATE TEMP TRIGGER r AFTER INSERT ON main.t BEGIN SELECT 1; END").contains("while two have that name"));
   CHECK(run(*session, "CREATE TEMP TABLE \"$src\"(a)") == "Error: the name \"$src\" is reserved\n");
 }
+
+TEST_CASE("a new column of a temporary table has its constraints checked against the rows") {
+  same_script(std::string{both} +
+       "ALTER TABLE s ADD c INT CHECK (c > 0); INSERT INTO s VALUES(4, 'four', 0); ALTER TABLE s ADD d DEFAULT 0 CHECK (d > 0);"
+       "ALTER TABLE s ADD e DEFAULT 3 CHECK (e >= a); ALTER TABLE s ADD f AS (c) NOT NULL; ALTER TABLE s ADD g AS (a) NOT NULL;"
+       "SELECT * FROM s; SELECT * FROM pragma_quick_check('s', 'temp'); SELECT * FROM pragma_integrity_check('t');"
+       "SELECT * FROM pragma_quick_check; SELECT name, quick_check FROM sqlite_schema, pragma_quick_check(name);");
+}
