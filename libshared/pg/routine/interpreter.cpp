@@ -8,6 +8,7 @@
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/refusals.hpp"
+#include "pg/execute/missing_types.hpp"
 #include "pg/parse/escaped_strings.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/query/bind/bodies.hpp"
@@ -262,6 +263,7 @@ static Kind row_of_view(Values& values, const std::string& name) {
 std::shared_ptr<const Cache::Trigger> Interpreter::trigger(Cache& cache, const sql::Trigger& stored, uint64_t partition) {
   if (auto known = cache.triggers[stored.sql][partition]) return known;
   const sql::Schema& schema = cache.values.schema();
+  must(check_types_of(stored.table, schema));
   auto out =
       std::make_shared<Cache::Trigger>(Cache::Trigger{trigger_command(stored).value_or(TriggerCommand{}), nullptr, {}, {}});
   const TriggerCommand& command = out->command;

@@ -1,0 +1,111 @@
+#include "pg/execute/missing_types.hpp"
+
+#include <fmt/format.h>
+
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "pg/depend/mentions.hpp"
+#include "pg/type/composite.hpp"
+#include "pg/type/types.hpp"
+#include "sql/bind/sources.hpp"
+#include "sql/schema/twin_names.hpp"
+#include "sql/schema_text/object_descriptor.hpp"
+
+namespace ddb::pg {
+
+namespace {
+
+/// Returns the type of an attribute at any depth that does not exist; empty: all do.
+std::string missing_attribute_type(const sql::Schema& schema, uint32_t type, std::set<uint32_t>& seen) {
+  const auto made = seen.insert(type).second ? made_type(schema, type) : std::nullopt;
+  const auto record = made ? Composite::find(schema, made->name) : std::nullopt;
+  if (!record) return {};
+  for (const Composite::Attribute& attribute : record->attributes) {
+    const uint32_t inner = type_written(schema, attribute.type).oid;
+    if (inner == oid::unknown) return sql::unquote(attribute.type);
+    if (std::string found = missing_attribute_type(schema, inner, seen); !found.empty()) return found;
+  }
+  return {};
+}
+
+/// Returns the column's type, or one within that, if it does not exist.
+std::string missing_column_type(const sql::Schema& schema, const sql::Column& column) {
+  std::string name = made_name(column.type);
+  if (name.empty()) return name;
+  const uint32_t type = declared_type(column.type).oid;
+  std::set<uint32_t> seen;
+  return made_type(schema, type) ? missing_attribute_type(schema, type, seen) : name;
+}
+
+class MissingTypes {
+ public:
+  struct Loss {
+    std::string type;
+    std::string user;  // "column m of table t"
+  };
+
+  explicit MissingTypes(const sql::Schema& schema) {
+    for (const auto& [id, table] : schema.tables)
+      for (const sql::Column& column : table.columns)
+        if (std::string type = id < sql::temporary_ids ? missing_column_type(schema, column) : ""; !type.empty())
+          add(table.name, {std::move(type), fmt::format("column {} of table {}", column.name, table.name)});
+    for (const auto& [id, view] : schema.views)
+      if (view.kind() == sql::ObjectKind::view || view.kind() == sql::ObjectKind::materialized_query)
+        for (const sql::Reference& use : sql::query_of(view).query.references)
+          if (use.kind == sql::Reference::Kind::label && schema.find_type(use.object) == nullptr)
+            add(view.name, {use.object, "view " + view.name});
+    for (size_t known = 0; std::exchange(known, by_relation_.size()) < by_relation_.size();) add_readers(schema);
+  }
+
+  const Loss* of(std::string_view relation) const {
+    const auto found = by_relation_.find(sql::to_lower(relation));
+    return found == by_relation_.end() ? nullptr : &found->second;
+  }
+
+  const Loss* used_by(std::string_view sql) const {
+    if (by_relation_.empty()) return nullptr;
+    const Loss* out = &by_relation_.begin()->second;  // a statement without a tree may use any
+    const auto is_lost = [&](const std::string& name) { return (out = of(name)) != nullptr; };
+    return sql::may_use_relation(sql::parse_statement(sql), is_lost) ? out : nullptr;
+  }
+
+ private:
+  void add(std::string_view relation, Loss loss) { by_relation_.try_emplace(sql::to_lower(relation), std::move(loss)); }
+
+  void add_readers(const sql::Schema& schema) {
+    for (const auto& [id, view] : schema.views)
+      if (const Loss* const loss = used_by(view.sql)) add(view.name, *loss);
+    for (const auto& [id, trigger] : schema.triggers)
+      if (const Loss* const loss = used_by(trigger.sql)) add(trigger.table, *loss);
+    for (const auto& [id, policy] : schema.policies) {
+      const std::string_view table = schema.relation_name(policy.table);
+      for (const auto& [relation, loss] : by_relation_)
+        if (depend::Candidates{schema, sql::stored_spelling(schema, relation)}.include(policy, table)) add(table, loss);
+    }
+  }
+
+  std::map<std::string, Loss> by_relation_;  // in lower case
+};
+
+SqlResult<void> refusal_for_loss(const MissingTypes::Loss* loss) {
+  if (loss == nullptr) return {};
+  return refuse("42704", fmt::format("type \"{}\" does not exist, and {} needs it", loss->type, loss->user),
+                "DROP VIEW in SQLite's dialect has dropped the type: create it again, or drop what needs it");
+}
+
+}  // namespace
+
+SqlResult<void> check_types_used_by(std::string_view sql, const sql::Schema& schema) {
+  const auto missing = schema.derived<MissingTypes>();
+  return refusal_for_loss(missing->used_by(sql));
+}
+
+SqlResult<void> check_types_of(std::string_view relation, const sql::Schema& schema) {
+  const auto missing = schema.derived<MissingTypes>();
+  return refusal_for_loss(missing->of(relation));
+}
+
+}  // namespace ddb::pg

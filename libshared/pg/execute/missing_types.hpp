@@ -1,0 +1,17 @@
+// Relations that have lost a type. To SQLite a type is a view, and tools that empty a database drop those before the tables.
+// The labels and attributes go with the type, so its values would compare wrongly until it is created again.
+#pragma once
+
+#include <string_view>
+
+#include "pg/type/error.hpp"
+#include "sql/parse/schema.hpp"
+
+namespace ddb::pg {
+
+/// 42704: a statement in SQLite's words uses such a relation, perhaps through views, rules or policies.
+SqlResult<void> check_types_used_by(std::string_view sql, const sql::Schema& schema);
+/// 42704: the relation with this stored name is one.
+SqlResult<void> check_types_of(std::string_view relation, const sql::Schema& schema);
+
+}  // namespace ddb::pg
