@@ -8,6 +8,7 @@
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/row_types.hpp"
+#include "pg/define/rule_text.hpp"
 #include "pg/define/sequence.hpp"
 #include "pg/define/text.hpp"
 #include "pg/define/view_options.hpp"
@@ -15,6 +16,7 @@
 #include "pg/depend/dependencies.hpp"
 #include "pg/query/tree/null_keys.hpp"
 #include "pg/translate/definition_heads.hpp"
+#include "pg/translate/trigger_names.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/enumeration.hpp"
@@ -101,18 +103,20 @@ void ObjectDefiner::step(const std::string& table, const RenameTrigger& change) 
   if (const sql::View* const view = schema->find_view(table)) check_owner(*view);
   else own_table(*schema, table);
   const std::string noun = change.of_rule ? "rule" : "trigger";
-  const auto stored = [&](const std::string& name) { return change.of_rule ? fmt::format("rule {} on {}", name, table) : name; };
+  const auto rule_name = [&](const std::string& name) { return define::stored_rule(name, table); };
+  const auto stored = [&](const std::string& name) { return change.of_rule ? rule_name(name) : name; };
   const auto seen = with_temporaries();
   depend::Dependencies dependencies{*schema, {.text = "", .schema = *seen}};
   std::vector<sql::Restatement> texts;
   for (const sql::Trigger* const trigger : triggers_on(*schema, table)) {
     const auto command = trigger_command(*trigger);
-    const std::string name = command ? command->name : trigger->name;
+    const std::string name = command ? command->name : trigger->is_rule() ? rule_name(trigger->identity.name) : trigger->name;
     if (name == stored(change.new_name)) stop("42710", exists_already(noun + " \"" + change.new_name + "\" for relation", table));
     if (name != stored(change.name)) continue;
     std::string text = command ? dependencies.parts_of(trigger->id).front().text.source : trigger->sql;
     text = with_trigger_name(std::move(text), stored(change.new_name));
-    texts.push_back({trigger->id, command ? must(TriggerCommand::read(text)).text_in_place_of(*trigger) : text});
+    if (command) text = must(TriggerCommand::read(text)).text_in_place_of(*trigger);
+    texts.push_back({trigger->id, command || change.of_rule ? with_unused_trigger_name(*schema, text, trigger->id) : text});
     stating(texts.back().sql, {trigger->identity.kind, "", change.new_name});
   }
   if (texts.empty()) stop("42704", is_missing(noun + " \"" + change.name + "\" for table", table));

@@ -17,6 +17,7 @@
 #include "pg/parse/scan.hpp"
 #include "pg/parse/tree.hpp"
 #include "pg/translate/query_reader.hpp"
+#include "pg/translate/trigger_names.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/bind/sources.hpp"
 #include "sql/rewrite/rewriter.hpp"
@@ -154,6 +155,18 @@ void check_columns(const TriggerCommand& command, const sql::Table& table) {
 bool has_trigger_in_other_case(const sql::Schema& schema, const std::string& name) {
   return std::ranges::any_of(
       schema.triggers, [&](const auto& entry) { return sql::same_name(entry.second.name, name) && entry.second.name != name; });
+}
+
+const sql::Trigger* rule_called(const sql::Schema& schema, const std::string& name, const std::string& table) {
+  for (const sql::Trigger* const rule : schema.rules_of(table))
+    if (rule->identity.name == name) return rule;
+  return nullptr;
+}
+
+/// The stored name of the rule, or the one that it would get. The rules of temporary tables are not in the schema.
+std::string trigger_of_rule(const sql::Schema& schema, const std::string& name, const std::string& table) {
+  const sql::Trigger* const rule = rule_called(schema, name, table);
+  return rule != nullptr ? rule->name : unused_trigger_name(schema, define::stored_rule(name, table), table);
 }
 
 }  // namespace
@@ -315,7 +328,8 @@ std::vector<std::string> RoutineDefiner::trigger_statements(const TriggerCommand
     stop("0A000", "a temporary function can only serve the triggers of temporary tables");
   std::vector<std::string> out;
   for (const std::string& event : command.events)
-    out.push_back(sql::placed_trigger(command.create_text(event, temporary), root_of(*schema, command.table), marks));
+    out.push_back(with_unused_trigger_name(
+        *schema, sql::placed_trigger(command.create_text(event, temporary), root_of(*schema, command.table), marks)));
   return out;
 }
 
@@ -369,8 +383,11 @@ std::string RoutineDefiner::define_routine(const RuleCommand& command, bool alon
   const bool view = table != nullptr ? schema->temporary_views.contains(table->id) : schema->find_view(command.table) != nullptr;
   if (table == nullptr && !view) stop("42P01", is_missing("relation", command.table));
   if (view && !command.instead) stop("0A000", "a rule of a view has to say DO INSTEAD");
-  const std::string name = define::stored_rule(command.name, command.table);
-  std::vector statements{define::rule_trigger(command, {"", *schema, state().settings.zone(), schemas().search_path(*schema)})};
+  if (!command.replaces && rule_called(*schema, command.name, command.table) != nullptr)
+    stop("42710", exists_already("rule \"" + command.name + "\" for relation", command.table));
+  const std::string name = trigger_of_rule(*schema, command.name, command.table);
+  std::vector statements{with_unused_trigger_name(
+      *schema, define::rule_trigger(command, {"", *schema, state().settings.zone(), schemas().search_path(*schema)}))};
   stating(statements.front(), {sql::ObjectKind::rule, "", command.name});
   if (command.replaces && !has_trigger_in_other_case(*schema, name))
     statements.insert(statements.begin(), "DROP TRIGGER IF EXISTS " + sql::quote_name(name));
@@ -381,7 +398,7 @@ std::string RoutineDefiner::define_routine(const RuleCommand& command, bool alon
 }
 
 std::string RoutineDefiner::define_routine(const DropRuleCommand& command, bool alone) {
-  const std::string trigger = define::stored_rule(command.name, command.table);
+  const std::string trigger = trigger_of_rule(*schema(), command.name, command.table);
   if (!has_trigger_in_other_case(*schema(), trigger)) {
     const auto dropped = define::caught([&] { run_together({"DROP TRIGGER " + sql::quote_name(trigger)}, alone); });
     if (dropped) return "DROP RULE";

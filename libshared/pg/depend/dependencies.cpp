@@ -163,7 +163,7 @@ std::vector<Dependent> read_rule(const sql::Trigger& trigger, const Reading& rea
   Dependent part{.kind = Part::rule,
                  .holder = trigger.name,
                  .owner = trigger.table,
-                 .name = trigger.name,
+                 .name = trigger.is_rule() ? define::stored_rule(trigger.identity.name, trigger.table) : trigger.name,
                  .form = Dependent::Form::unbound,
                  .text = {"", suggested_references(trigger.sql, trigger.table, reading.schema)},
                  .is_rule = trigger.is_rule()};

@@ -12,6 +12,7 @@
 #include "pg/translate/definition_heads.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/routine.hpp"
+#include "pg/translate/trigger_names.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/identifier.hpp"
 #include "pg/type/namespaces.hpp"
@@ -72,7 +73,8 @@ class EarlierBinder {
     const std::string text = present_definition(*command, descriptor_of(trigger).relation, schema_);
     const std::string bound = with_bound_calls(text, {Dependent::Kind::trigger, trigger.name, trigger.table, command->name});
     if (bound == text) return;
-    if (const auto read = TriggerCommand::read(bound)) out_.bound.push_back({trigger.id, read->text_in_place_of(trigger)});
+    if (const auto read = TriggerCommand::read(bound))
+      out_.bound.push_back({trigger.id, with_unused_trigger_name(schema_, read->text_in_place_of(trigger), trigger.id)});
   }
 
   void restate(const sql::SchemaObject& view, const std::string& text) {

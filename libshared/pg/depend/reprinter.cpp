@@ -16,6 +16,7 @@
 #include "pg/parse/scan.hpp"
 #include "pg/translate/expression_words.hpp"
 #include "pg/translate/printing.hpp"
+#include "pg/translate/trigger_names.hpp"
 #include "pg/translate/view_source.hpp"
 #include "pg/type/enumeration.hpp"
 #include "pg/type/identifier.hpp"
@@ -79,6 +80,8 @@ class Reprinter {
     for (const Change& change : plan_.changes)
       if (change.verb == Change::Verb::rename && change.kind == Use::object && Partition::find(before_, change.object))
         for (auto& [id, trigger] : after_.triggers) trigger = with_renamed_partition(trigger, change.object, change.new_name);
+    for (auto& [id, trigger] : after_.triggers)
+      if (trigger.sql != before_.triggers.at(id).sql) set_text(trigger, with_unused_trigger_name(before_, trigger.sql, id));
     for (const auto& [id, name] : routine_names_) rename_record(after_.routines.at(id), name);
     collect(before_.objects(), after_.objects());
     collect(before_.tables, after_.tables);
