@@ -3,15 +3,19 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "pg/define/definition.hpp"
 #include "pg/define/materialized.hpp"
 #include "pg/define/names.hpp"
 #include "pg/define/row_types.hpp"
 #include "pg/define/sequence.hpp"
 #include "pg/define/targets.hpp"
+#include "pg/query/tree/lenient_check.hpp"
 #include "pg/translate/routine.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/access/hidden_objects.hpp"
+#include "sql/numbering/sequence.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/schema/alter_table.hpp"
 #include "sql/schema/foreign_key.hpp"
@@ -72,6 +76,32 @@ const sql::SchemaObject* commented_object(const Text& text, const std::string& k
   const sql::SchemaObject* const view = text.schema().find_object(text.named(kind == "VIEW" ? object : object["names"]));
   if (view == nullptr) return nullptr;
   return (kind == "VIEW" ? view->kind() == sql::ObjectKind::view : is_type_kind(view->kind())) ? view : nullptr;
+}
+
+/// Stops if the object of a COMMENT does not exist. The schema lacks those of the system, and most parts of temporary tables.
+void check_commented_exists(const Text& text, const std::string& kind, const Node& object) {
+  const sql::Schema& schema = text.schema();
+  const auto is_of_system = [](std::string_view name) { return name.starts_with("pg_") || name == "information_schema"; };
+  if (kind == "SCHEMA") {
+    const std::string name{object.text()};
+    if (name != "public" && !is_of_system(name) && find_namespace(schema, name) == nullptr)
+      stop("3F000", is_missing("schema", name));
+    return;
+  }
+  const bool is_type = kind == "TYPE" || kind == "DOMAIN", is_part = kind == "TRIGGER" || kind == "RULE" || kind == "POLICY";
+  if (!is_type && !is_part && kind != "VIEW" && kind != "MATVIEW" && kind != "SEQUENCE") return;
+  const Node& names = is_type ? object["names"] : object;
+  if (is_of_system(names.at(0).text()) || (is_part && names.size() < 2)) return;
+  const std::string own{names.back().text()}, stored = text.named(names, is_part ? 1 : 0);
+  if (is_type && !has_relation(schema, stored) && type_of_cast(own) == oid::unknown) stop("42704", is_missing("type", own));
+  if (is_type || sql::find_sequence(schema, sql::quote_name(stored))) return;
+  if (!has_relation(schema, stored)) stop("42P01", is_missing("relation", stored));
+  if (!is_part || has_temporary(schema, stored)) return;
+  const auto is_it = [&](const sql::Trigger* one) { return one->identity.name == own; };
+  const bool exists = kind == "POLICY"
+                          ? std::ranges::contains(schema.policies_on(stored), own, &sql::Policy::name)
+                          : std::ranges::any_of(kind == "RULE" ? schema.rules_of(stored) : schema.triggers_of(stored), is_it);
+  if (!exists && own != "_RETURN") stop("42704", is_missing(sql::to_lower(kind) + " \"" + own + "\" for relation", stored));
 }
 
 }  // namespace
@@ -176,6 +206,8 @@ Command comment_on(const Text& text, const Node& root) {
   const std::string kind = object_kind(root["objtype"]);
   root.skip();
   const Node& names = root["object"];
+  queries::check_unless_lenient(text.reading().strictness, sql::Leniency::discarded_comment,
+                                [&] { check_commented_exists(text, kind, names); });
   if (kind == "TABCONSTRAINT")
     return as_command({"COMMENT",
                        text.named(names, 1),

@@ -14,6 +14,7 @@
 #include "pg/parse/folding.hpp"
 #include "pg/parse/layout.hpp"
 #include "pg/query/bind/operators.hpp"
+#include "pg/query/tree/lenient_check.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/translate/fixed_moments.hpp"
 #include "pg/type/list_text.hpp"
@@ -214,7 +215,12 @@ Command rename_routine(const Node& node, const Reading& reading) {
 Command comment_on_routine(const Node& node, const Reading& reading) {
   node.skip();
   const auto found = named_routine(node["object"], object_of(node, "objtype"), reading).views_in(reading.schema);
-  if (found.size() != 1) return NoCommand{"COMMENT"};
+  if (found.empty() && !queries::signatures_of(node["object"]["objname"].back().text()).empty()) return NoCommand{"COMMENT"};
+  if (found.size() != 1) {
+    queries::check_unless_lenient(reading.strictness, sql::Leniency::discarded_comment,
+                                  [&] { sole_routine(node["object"], object_of(node, "objtype"), reading); });
+    return NoCommand{"COMMENT"};
+  }
   return as_command({"COMMENT", found.front(), {SetComment{text_of(node, "comment")}}});
 }
 

@@ -388,6 +388,8 @@ class ElementWriter {
                          (is_temporary() || schema.find_table(other) == nullptr || place(table_.name) < place(other)));
     if (!itself && !is_temporary() && has_temporary(schema, other))
       stop("42P16", "constraints on permanent tables may reference only permanent tables");
+    if (!itself && !has_relation(schema, other) && !strictness_.allows(sql::Leniency::missing_table))
+      stop("42P01", is_missing("relation", std::string{parent["relname"].text()}));
     std::string out = node["fk_attrs"] ? "FOREIGN KEY (" + name_list(names_of(node["fk_attrs"])) + ") " : "";
     out += "REFERENCES " + plain_name(itself ? table_.name : other);
     if (node["pk_attrs"]) out += " (" + name_list(names_of(node["pk_attrs"])) + ")";

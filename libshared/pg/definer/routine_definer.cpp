@@ -16,6 +16,7 @@
 #include "pg/parse/parameters.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/parse/tree.hpp"
+#include "pg/query/tree/lenient_check.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/translate/trigger_names.hpp"
 #include "pg/type/namespaces.hpp"
@@ -59,6 +60,18 @@ const sql::SchemaObject* stored_as(const Routine& routine, const sql::Schema& sc
     if (other && other->signature() == routine.signature()) return &view;
   }
   return nullptr;
+}
+
+/// 42P13 or 42809, under ddb.strict: calls of the former routine might not fit the one that replaces it.
+void check_same_calls(const Routine& before, const Routine& routine, const sql::Strictness& strictness) {
+  queries::check_unless_lenient(strictness, sql::Leniency::replaced_result, [&] {
+    if (before.procedure != routine.procedure) stop("42809", "cannot change routine kind");
+    for (size_t i = 0; i < std::min(before.arguments.size(), routine.arguments.size()); ++i) {
+      const Routine::Column &was = before.arguments[i], &is = routine.arguments[i];
+      if (!was.name.empty() && was.name != is.name) stop("42P13", "cannot change name of input parameter \"" + was.name + "\"");
+      if (!was.fallback.empty() && is.fallback.empty()) stop("42P13", "cannot remove parameter defaults from existing function");
+    }
+  });
 }
 
 bool gives_rows(std::string_view statement) {
@@ -196,6 +209,8 @@ void RoutineDefiner::give_triggers(const std::vector<TriggerCommand>& triggers) 
 std::string RoutineDefiner::define_temporary(const Routine& routine, bool replaces) {
   const std::string name = routine.stored_name();
   std::vector<sql::SchemaObject>& routines = schemas().edit_temporary_routines();
+  if (const auto former = std::ranges::find(routines, name, &sql::SchemaObject::name); replaces && former != routines.end())
+    check_same_calls(Routine::of(*former).value(), routine, state().settings.strictness());
   const auto removed = std::erase_if(routines, [&](const sql::SchemaObject& one) { return replaces && one.name == name; });
   if (removed == 0 && std::ranges::count(routines, name, &sql::SchemaObject::name) > 0)
     stop("42723", "function \"" + routine.name + "\" already exists with same argument types");
@@ -220,6 +235,7 @@ std::string RoutineDefiner::define_routine(const FunctionCommand& command, bool 
   if (before && before->name != routine.name)
     stop("42723", exists_already("function", before->name), "the names of functions must differ in more than case");
   if (before && before->aggregate.has_value() != routine.aggregate.has_value()) stop("42809", "cannot change routine kind");
+  if (before) check_same_calls(*before, routine, state().settings.strictness());
   const sql::SchemaObject made = sql::record_object(exists ? stored->id : 0, routine.stored_name(),
                                                     {routine.descriptor(), exists ? comment_of(*stored) : ""});
   const bool renews = before && before->volatility == 'i' && (before->body != routine.body || before->strict != routine.strict);
