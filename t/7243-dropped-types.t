@@ -27,6 +27,7 @@ cat >types.sql <<-'END'
 	CREATE FUNCTION ask() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM max(m) FROM t; RETURN new; END';
 	CREATE TRIGGER tr AFTER INSERT ON asked EXECUTE FUNCTION ask();
 	CREATE TABLE guarded (n int);
+	ALTER TABLE guarded ENABLE ROW LEVEL SECURITY;
 	CREATE POLICY p ON guarded USING (EXISTS (SELECT FROM t WHERE m <= 'sad'));
 	CREATE TABLE ruled (n int);
 	CREATE RULE r AS ON INSERT TO ruled DO ALSO DELETE FROM t WHERE m <= 'sad';
@@ -66,9 +67,19 @@ test_expect_success 'other tables stay usable' '
 	sql -c "REFRESH MATERIALIZED VIEW kept" && is "TABLE kept" 1 && is "TABLE asked" ""
 '
 
+test_expect_success 'the rows can still be copied out, and dumped' '
+	is "COPY t TO STDOUT" "sad ok" && pg_dump --data-only --table=t >dump && grep -x sad dump
+'
+
 test_expect_success 'all works when the type is back' '
 	head -n 1 types.sql | sql && sql -c "INSERT INTO t VALUES ('\''happy'\'')" &&
 	is "TABLE log ORDER BY 1" "happy ok" && is "SELECT * FROM glad, sorted" "2|happy" && is "SELECT count(*) FROM pairs, guarded" 0
+'
+
+test_expect_success 'a table that was dropped with its type is read in the past' '
+	sql -c "CREATE TYPE size AS ENUM ('\''s'\''); CREATE TABLE gone (s size); INSERT INTO gone VALUES ('\''s'\'')" &&
+	before=$(ddb-oracle time --no-header | cut -f 2) && sql -c "DROP TABLE gone" -c "DROP TYPE size" &&
+	is "SELECT * FROM gone AS OF SYSTEM TIME '\''$before'\''" s
 '
 
 for order in 'type DESC, rowid' 'type, rowid' 'rowid DESC'; do

@@ -11,8 +11,10 @@
 #include "pg/type/composite.hpp"
 #include "pg/type/types.hpp"
 #include "sql/bind/sources.hpp"
+#include "sql/read/as_of.hpp"
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
+#include "sql/schema_text/row_security.hpp"
 
 namespace ddb::pg {
 
@@ -33,6 +35,7 @@ std::string missing_attribute_type(const sql::Schema& schema, uint32_t type, std
 
 /// Returns the column's type, or one within that, if it does not exist.
 std::string missing_column_type(const sql::Schema& schema, const sql::Column& column) {
+  if (!column.type.contains('_')) return {};  // most types, which need not be lexed
   std::string name = made_name(column.type);
   if (name.empty()) return name;
   const uint32_t type = declared_type(column.type).oid;
@@ -69,7 +72,9 @@ class MissingTypes {
     if (by_relation_.empty()) return nullptr;
     const Loss* out = &by_relation_.begin()->second;  // a statement without a tree may use any
     const auto is_lost = [&](const std::string& name) { return (out = of(name)) != nullptr; };
-    return sql::may_use_relation(sql::parse_statement(sql), is_lost) ? out : nullptr;
+    const sql::ParsedStatement s = sql::parse_statement(sql);
+    // A dropped table can still be read in the past, although its types have gone with it.
+    return !sql::find_as_of(s) && sql::may_use_relation(s, is_lost) ? out : nullptr;
   }
 
  private:
@@ -82,8 +87,9 @@ class MissingTypes {
       if (const Loss* const loss = used_by(trigger.sql)) add(trigger.table, *loss);
     for (const auto& [id, policy] : schema.policies) {
       const std::string_view table = schema.relation_name(policy.table);
+      if (by_relation_.empty() || !sql::RowSecurity::of(schema, table).enabled) continue;
       for (const auto& [relation, loss] : by_relation_)
-        if (depend::Candidates{schema, sql::stored_spelling(schema, relation)}.include(policy, table)) add(table, loss);
+        if (depend::Candidates{schema, sql::stored_spelling(schema, relation)}.include(policy, "")) add(table, loss);
     }
   }
 

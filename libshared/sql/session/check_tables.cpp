@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "sql/execute/executor.hpp"
+#include "sql/parse/sql_error.hpp"
 #include "sql/row/module.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
@@ -21,28 +22,39 @@ namespace ddb::sql {
 
 namespace {
 
-using FindingTexts = Result<std::vector<std::string>>;
+struct CheckFinding {
+  std::string text;
+  std::string table;
+};
+using CheckFindings = Result<std::vector<CheckFinding>>;
 
 /// Of the stored table with this name, or of all that the role may read.
-FindingTexts stored_findings(Executor& executor, const std::string& name) {
-  std::vector<std::string> all;
-  for (const auto& [id, table] : executor.workspace().schema()->tables) {
-    if ((!name.empty() && !same_name(table.name, name)) || !executor.privileges().may(Right::select, id)) continue;
+CheckFindings stored_findings(Executor& executor, const std::string& name) {
+  const auto schema = executor.workspace().schema();
+  if (!name.empty() && schema->relation_id(name) == 0 && !to_lower(name).starts_with("sqlite_"))
+    return std::unexpected(no_such_table(name));
+  std::vector<CheckFinding> all;
+  for (const auto& [id, table] : schema->tables) {
+    if (!name.empty() && !same_name(table.name, name)) continue;
+    if (!executor.privileges().may(Right::select, id)) {
+      if (name.empty()) continue;
+      return fail(SqlState::insufficient_privilege, "permission denied for table " + name);
+    }
     const auto found = check_integrity(executor.transaction()->reader(), table, usual_findings_max);
     if (!found) return std::unexpected(found.error());
-    all.append_range(*found);
+    for (const std::string& text : *found) all.push_back({text, table.name});
   }
-  if (all.empty()) all.emplace_back("ok");
+  if (all.empty()) all.push_back({"ok", name});
   return all;
 }
 
-FindingTexts temporary_findings(sqlite3* db, const std::string& pragma, const std::string& name) {
+CheckFindings temporary_findings(sqlite3* db, const std::string& pragma, const std::string& name) {
   const auto query = Query::prepare(db, "PRAGMA temp." + pragma + (name.empty() ? "" : "(" + quote_text(name) + ")"));
   if (!query) return std::unexpected(query.error());
-  std::vector<std::string> all;
+  std::vector<CheckFinding> all;
   auto more = query->next();
-  for (; more.value_or(false); more = query->next()) all.push_back(query->text(0));
-  return more ? FindingTexts{std::move(all)} : std::unexpected(more.error());
+  for (; more.value_or(false); more = query->next()) all.push_back({query->text(0), name});
+  return more ? CheckFindings{std::move(all)} : std::unexpected(more.error());
 }
 
 struct CheckTable : FallibleTable {
@@ -94,14 +106,14 @@ class CheckCursor : public sqlite3_vtab_cursor {
   void next() { ++at_; }
   bool at_end() const { return at_ >= findings_.size(); }
   void column(sqlite3_context* context, int column) const {
-    const std::string_view text = column == 0 ? findings_[at_] : arguments_.at(static_cast<size_t>(column) - 1);
+    const std::string_view text = column == 0 ? findings_[at_].text : (column == 1 ? findings_[at_].table : arguments_.back());
     set_result(context, text.empty() ? ValueView{} : ValueView{text});
   }
   int64_t rowid() const { return static_cast<int64_t>(at_) + 1; }
 
  private:
   std::array<std::string, CheckTable::arguments> arguments_;  // empty: not given
-  std::vector<std::string> findings_;
+  std::vector<CheckFinding> findings_;
   size_t at_ = 0;
 };
 

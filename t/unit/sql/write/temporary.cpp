@@ -98,5 +98,6 @@ TEST_CASE("a new column of a temporary table has its constraints checked against
        "ALTER TABLE s ADD c INT CHECK (c > 0); INSERT INTO s VALUES(4, 'four', 0); ALTER TABLE s ADD d DEFAULT 0 CHECK (d > 0);"
        "ALTER TABLE s ADD e DEFAULT 3 CHECK (e >= a); ALTER TABLE s ADD f AS (c) NOT NULL; ALTER TABLE s ADD g AS (a) NOT NULL;"
        "SELECT * FROM s; SELECT * FROM pragma_quick_check('s', 'temp'); SELECT * FROM pragma_integrity_check('t');"
-       "SELECT * FROM pragma_quick_check; SELECT name, quick_check FROM sqlite_schema, pragma_quick_check(name);");
+       "SELECT * FROM pragma_quick_check; SELECT name, quick_check FROM sqlite_schema, pragma_quick_check(name);"
+       "SELECT * FROM pragma_integrity_check('typo');");
 }
