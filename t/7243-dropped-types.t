@@ -46,10 +46,11 @@ test_expect_success 'a trigger fails while the type of a column is missing' '
 	test "$(lite "SELECT count(*) FROM t")" = 2 && is "TABLE log" ok
 '
 
-for statement in 'SELECT max(m) FROM t' 'TABLE lists' 'TABLE pairs' 'TABLE feelings' 'TABLE glad' 'TABLE sorted' 'TABLE guarded' \
-	'INSERT INTO ruled VALUES (1)' 'WITH d AS (DELETE FROM t RETURNING 1) SELECT 1' 'CREATE TABLE copy AS TABLE t' \
+for statement in 'SELECT max(m) FROM t' 'TABLE lists ORDER BY 1' 'TABLE pairs ORDER BY 1' 'TABLE feelings ORDER BY 1' \
+	'TABLE glad' 'TABLE sorted' 'TABLE guarded' \
+	'INSERT INTO ruled VALUES (1)' 'WITH d AS (DELETE FROM t RETURNING 1) SELECT 1' 'CREATE TABLE copy AS TABLE t ORDER BY 1' \
 	'WITH q AS (TABLE t), d AS (DELETE FROM log WHERE false) TABLE q' 'WITH d AS (DELETE FROM log WHERE false) TABLE t' \
-	'MERGE INTO t USING log ON true WHEN MATCHED THEN DELETE' 'COPY (TABLE t) TO STDOUT' "DO 'BEGIN PERFORM max(m) FROM t; END'"; do
+	'MERGE INTO t USING log ON true WHEN MATCHED THEN DELETE' 'COPY (TABLE t ORDER BY 1) TO STDOUT' "DO 'BEGIN PERFORM max(m) FROM t; END'"; do
 	test_expect_success "so does $statement" 'fails 42704 "$statement"'
 done
 
@@ -68,7 +69,7 @@ test_expect_success 'other tables stay usable' '
 '
 
 test_expect_success 'the rows can still be copied out, and dumped' '
-	is "COPY t TO STDOUT" "sad ok" && pg_dump --data-only --table=t >dump && grep -x sad dump
+	is "TABLE t" "sad ok" && is "COPY t TO STDOUT" "sad ok" && pg_dump --data-only --table=t >dump && grep -x sad dump
 '
 
 test_expect_success 'all works when the type is back' '

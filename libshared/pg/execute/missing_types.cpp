@@ -2,12 +2,15 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 #include <string>
 #include <utility>
 
 #include "pg/depend/mentions.hpp"
+#include "pg/parse/tree.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/types.hpp"
 #include "sql/bind/sources.hpp"
@@ -47,14 +50,16 @@ class MissingTypes {
  public:
   struct Loss {
     std::string type;
-    std::string user;  // "column m of table t"
+    std::string user;            // "column m of table t"
+    bool can_be_listed = false;  // the relation is that table, and no policy looks at its rows
   };
 
   explicit MissingTypes(const sql::Schema& schema) {
     for (const auto& [id, table] : schema.tables)
       for (const sql::Column& column : table.columns)
         if (std::string type = id < sql::temporary_ids ? missing_column_type(schema, column) : ""; !type.empty())
-          add(table.name, {std::move(type), fmt::format("column {} of table {}", column.name, table.name)});
+          add(table.name, {std::move(type), fmt::format("column {} of table {}", column.name, table.name),
+                           !sql::RowSecurity::of(schema, table.name).enabled});
     for (const auto& [id, view] : schema.views)
       if (view.kind() == sql::ObjectKind::view || view.kind() == sql::ObjectKind::materialized_query)
         for (const sql::Reference& use : sql::query_of(view).query.references)
@@ -82,19 +87,31 @@ class MissingTypes {
 
   void add_readers(const sql::Schema& schema) {
     for (const auto& [id, view] : schema.views)
-      if (const Loss* const loss = used_by(view.sql)) add(view.name, *loss);
+      if (const Loss* const loss = used_by(view.sql)) add(view.name, {loss->type, loss->user});
     for (const auto& [id, trigger] : schema.triggers)
-      if (const Loss* const loss = used_by(trigger.sql)) add(trigger.table, *loss);
+      if (const Loss* const loss = used_by(trigger.sql)) add(trigger.table, {loss->type, loss->user});
     for (const auto& [id, policy] : schema.policies) {
       const std::string_view table = schema.relation_name(policy.table);
       if (by_relation_.empty() || !sql::RowSecurity::of(schema, table).enabled) continue;
       for (const auto& [relation, loss] : by_relation_)
-        if (depend::Candidates{schema, sql::stored_spelling(schema, relation)}.include(policy, "")) add(table, loss);
+        if (depend::Candidates{schema, sql::stored_spelling(schema, relation)}.include(policy, ""))
+          add(table, {loss.type, loss.user});
     }
   }
 
   std::map<std::string, Loss> by_relation_;  // in lower case
 };
+
+/// Returns true for SELECT a, b FROM t, which compares no values.
+bool only_lists_columns(std::string_view statement) {
+  const auto tree = Tree::of(statement);
+  if (!tree || !tree->root().is("SelectStmt")) return false;
+  const Node& query = tree->root();
+  constexpr std::array<std::string_view, 4> plain{"targetList", "fromClause", "limitOption", "op"};
+  return std::ranges::all_of(query, [&](const Node& part) { return std::ranges::contains(plain, part.member()); }) &&
+         std::ranges::all_of(query["targetList"], [](const Node& result) { return result["val"].is("ColumnRef"); }) &&
+         query["fromClause"].size() == 1 && query["fromClause"].at(0).is("RangeVar");
+}
 
 SqlResult<void> refusal_for_loss(const MissingTypes::Loss* loss) {
   if (loss == nullptr) return {};
@@ -104,9 +121,13 @@ SqlResult<void> refusal_for_loss(const MissingTypes::Loss* loss) {
 
 }  // namespace
 
-SqlResult<void> check_types_used_by(std::string_view sql, const sql::Schema& schema) {
+SqlResult<void> check_types_used_by(std::string_view statement, const queries::Written& written, const sql::Schema& schema) {
   const auto missing = schema.derived<MissingTypes>();
-  return refusal_for_loss(missing->used_by(sql));
+  // SQLite's grammar reads a WITH that changes rows only in parts.
+  const MissingTypes::Loss* loss = missing->used_by(written.parts.empty() ? written.sql : written.rest);
+  for (const queries::PrintedPart& part : written.parts)
+    if (loss == nullptr) loss = missing->used_by(part.body);
+  return loss != nullptr && loss->can_be_listed && only_lists_columns(statement) ? SqlResult<void>{} : refusal_for_loss(loss);
 }
 
 SqlResult<void> check_types_of(std::string_view relation, const sql::Schema& schema) {

@@ -4,13 +4,15 @@
 
 #include <string_view>
 
+#include "pg/query/query.hpp"
 #include "pg/type/error.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::pg {
 
-/// 42704: a statement in SQLite's words uses such a relation, perhaps through views, rules or policies.
-SqlResult<void> check_types_used_by(std::string_view sql, const sql::Schema& schema);
+/// 42704: the translation of a statement uses such a relation, perhaps through views, rules or policies. A query may still list the
+/// columns of a table, as COPY does.
+SqlResult<void> check_types_used_by(std::string_view statement, const queries::Written& written, const sql::Schema& schema);
 /// 42704: the relation with this stored name is one.
 SqlResult<void> check_types_of(std::string_view relation, const sql::Schema& schema);
 

@@ -85,11 +85,8 @@ std::optional<std::string> drop_without_strings(std::string_view text) {
 SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, SqlResult<Tree> tree) {
   auto written = read_query(reading, std::move(tree));
   if (!written) return std::unexpected(std::move(written.error()));
-  // SQLite's grammar reads a WITH that changes rows only in parts.
-  auto typed = check_types_used_by(written->parts.empty() ? written->sql : written->rest, reading.schema);
-  for (const queries::PrintedPart& part : written->parts)
-    if (typed) typed = check_types_used_by(part.body, reading.schema);
-  if (!typed) return std::unexpected(std::move(typed.error()));
+  if (auto typed = check_types_used_by(reading.text, *written, reading.schema); !typed)
+    return std::unexpected(std::move(typed.error()));
   return Statement::of(reading.text, *std::move(written));
 }
 
