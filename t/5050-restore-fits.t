@@ -1,5 +1,5 @@
 #!/bin/sh
-# J44: restored objects use the functions and domains that their database has now.
+# J44: restored objects use the functions that their database has now.
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 

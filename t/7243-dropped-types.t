@@ -46,7 +46,8 @@ test_expect_success 'a trigger fails while the type of a column is missing' '
 	test "$(lite "SELECT count(*) FROM t")" = 2 && is "TABLE log" ok
 '
 
-for statement in 'SELECT max(m) FROM t' 'TABLE lists ORDER BY 1' 'TABLE pairs ORDER BY 1' 'TABLE feelings ORDER BY 1' \
+for statement in 'SELECT max(m) FROM t' "SELECT max(m) FROM t AS OF SYSTEM TIME '-1ms'" \
+	'TABLE lists ORDER BY 1' 'TABLE pairs ORDER BY 1' 'TABLE feelings ORDER BY 1' \
 	'TABLE glad' 'TABLE sorted' 'TABLE guarded' \
 	'INSERT INTO ruled VALUES (1)' 'WITH d AS (DELETE FROM t RETURNING 1) SELECT 1' 'CREATE TABLE copy AS TABLE t ORDER BY 1' \
 	'WITH q AS (TABLE t), d AS (DELETE FROM log WHERE false) TABLE q' 'WITH d AS (DELETE FROM log WHERE false) TABLE t' \
@@ -69,7 +70,8 @@ test_expect_success 'other tables stay usable' '
 '
 
 test_expect_success 'the rows can still be copied out, and dumped' '
-	is "TABLE t" "sad ok" && is "COPY t TO STDOUT" "sad ok" && pg_dump --data-only --table=t >dump && grep -x sad dump
+	is "TABLE t" "sad ok" && is "COPY t TO STDOUT" "sad ok" && is "COPY ruled TO STDOUT" "" &&
+	pg_dump --data-only --table=t >dump && grep -x sad dump
 '
 
 test_expect_success 'all works when the type is back' '
@@ -80,7 +82,9 @@ test_expect_success 'all works when the type is back' '
 test_expect_success 'a table that was dropped with its type is read in the past' '
 	sql -c "CREATE TYPE size AS ENUM ('\''s'\''); CREATE TABLE gone (s size); INSERT INTO gone VALUES ('\''s'\'')" &&
 	before=$(ddb-oracle time --no-header | cut -f 2) && sql -c "DROP TABLE gone" -c "DROP TYPE size" &&
-	is "SELECT * FROM gone AS OF SYSTEM TIME '\''$before'\''" s
+	is "SELECT * FROM gone AS OF SYSTEM TIME '\''$before'\''" s &&
+	is "SELECT count(*) FROM gone AS OF SYSTEM TIME '\''$before'\''" 1 &&
+	sql -At -c "BEGIN AS OF SYSTEM TIME '\''$before'\''" -c "SELECT count(*) FROM gone" -c COMMIT >got && grep -x 1 got
 '
 
 for order in 'type DESC, rowid' 'type, rowid' 'rowid DESC'; do

@@ -1,4 +1,4 @@
-// Makes the definitions that ddb-backup restores fit the functions and domains that their database has now (J44).
+// Makes the definitions that ddb-backup restores fit the functions that their database has now (J44).
 #pragma once
 
 #include <optional>

@@ -14,7 +14,6 @@
 #include "pg/type/composite.hpp"
 #include "pg/type/types.hpp"
 #include "sql/bind/sources.hpp"
-#include "sql/read/as_of.hpp"
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/row_security.hpp"
@@ -46,12 +45,16 @@ std::string missing_column_type(const sql::Schema& schema, const sql::Column& co
   return made_type(schema, type) ? missing_attribute_type(schema, type, seen) : name;
 }
 
+bool is_plain_table(const sql::Schema& schema, std::string_view relation) {
+  return schema.find_table(relation) != nullptr && !sql::RowSecurity::of(schema, relation).enabled;
+}
+
 class MissingTypes {
  public:
   struct Loss {
     std::string type;
     std::string user;            // "column m of table t"
-    bool can_be_listed = false;  // the relation is that table, and no policy looks at its rows
+    bool can_be_listed = false;  // to read its rows evaluates nothing
   };
 
   explicit MissingTypes(const sql::Schema& schema) {
@@ -59,7 +62,7 @@ class MissingTypes {
       for (const sql::Column& column : table.columns)
         if (std::string type = id < sql::temporary_ids ? missing_column_type(schema, column) : ""; !type.empty())
           add(table.name, {std::move(type), fmt::format("column {} of table {}", column.name, table.name),
-                           !sql::RowSecurity::of(schema, table.name).enabled});
+                           is_plain_table(schema, table.name)});
     for (const auto& [id, view] : schema.views)
       if (view.kind() == sql::ObjectKind::view || view.kind() == sql::ObjectKind::materialized_query)
         for (const sql::Reference& use : sql::query_of(view).query.references)
@@ -73,13 +76,13 @@ class MissingTypes {
     return found == by_relation_.end() ? nullptr : &found->second;
   }
 
-  const Loss* used_by(std::string_view sql) const {
+  const Loss* used_by(std::string_view sql, const IsDroppedTable& is_dropped = {}) const {
     if (by_relation_.empty()) return nullptr;
     const Loss* out = &by_relation_.begin()->second;  // a statement without a tree may use any
-    const auto is_lost = [&](const std::string& name) { return (out = of(name)) != nullptr; };
-    const sql::ParsedStatement s = sql::parse_statement(sql);
-    // A dropped table can still be read in the past, although its types have gone with it.
-    return !sql::find_as_of(s) && sql::may_use_relation(s, is_lost) ? out : nullptr;
+    const auto is_lost = [&](const std::string& name) {
+      return (out = of(name)) != nullptr && !(is_dropped && is_dropped(name));
+    };
+    return sql::may_use_relation(sql::parse_statement(sql), is_lost) ? out : nullptr;
   }
 
  private:
@@ -89,7 +92,8 @@ class MissingTypes {
     for (const auto& [id, view] : schema.views)
       if (const Loss* const loss = used_by(view.sql)) add(view.name, {loss->type, loss->user});
     for (const auto& [id, trigger] : schema.triggers)
-      if (const Loss* const loss = used_by(trigger.sql)) add(trigger.table, {loss->type, loss->user});
+      if (const Loss* const loss = used_by(trigger.sql))
+        add(trigger.table, {loss->type, loss->user, is_plain_table(schema, trigger.table)});
     for (const auto& [id, policy] : schema.policies) {
       const std::string_view table = schema.relation_name(policy.table);
       if (by_relation_.empty() || !sql::RowSecurity::of(schema, table).enabled) continue;
@@ -121,12 +125,13 @@ SqlResult<void> refusal_for_loss(const MissingTypes::Loss* loss) {
 
 }  // namespace
 
-SqlResult<void> check_types_used_by(std::string_view statement, const queries::Written& written, const sql::Schema& schema) {
+SqlResult<void> check_types_used_by(std::string_view statement, const queries::Written& written, const sql::Schema& schema,
+                                    const IsDroppedTable& is_dropped) {
   const auto missing = schema.derived<MissingTypes>();
   // SQLite's grammar reads a WITH that changes rows only in parts.
-  const MissingTypes::Loss* loss = missing->used_by(written.parts.empty() ? written.sql : written.rest);
+  const MissingTypes::Loss* loss = missing->used_by(written.parts.empty() ? written.sql : written.rest, is_dropped);
   for (const queries::PrintedPart& part : written.parts)
-    if (loss == nullptr) loss = missing->used_by(part.body);
+    if (loss == nullptr) loss = missing->used_by(part.body, is_dropped);
   return loss != nullptr && loss->can_be_listed && only_lists_columns(statement) ? SqlResult<void>{} : refusal_for_loss(loss);
 }
 

@@ -163,10 +163,14 @@ SqlResult<std::shared_ptr<Statement>> Planner::read(Reading reading) {
   reading.identities = &stated;
   sql::LeniencyUses leniencies;
   reading.strictness = reading.strictness.collecting(leniencies);
-  auto made = read_statement(reading, [&] {
+  const auto takes_marks = [&] {
     return connection_.is_open() && !transaction_.has_failed() && !connection_->is_running() &&
            takes_unsealed_marks(connection_.session());
-  });
+  };
+  const auto is_dropped = [&](std::string_view name) {
+    return !state_.surroundings.schema()->has_relation(reading.schema.relation_id(name));
+  };
+  auto made = read_statement(reading, takes_marks, is_dropped);
   if (made) (*made)->leniencies = std::move(leniencies);
   if (made && !stated.empty()) (*made)->identities = std::move(stated);
   if (broken) return std::unexpected(*std::move(broken));

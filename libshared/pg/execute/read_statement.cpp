@@ -8,7 +8,6 @@
 #include "pg/define/long_names.hpp"
 #include "pg/define/read_command.hpp"
 #include "pg/define/read_definition.hpp"
-#include "pg/execute/missing_types.hpp"
 #include "pg/parse/folding.hpp"
 #include "pg/parse/respelling.hpp"
 #include "pg/parse/scan.hpp"
@@ -82,15 +81,17 @@ std::optional<std::string> drop_without_strings(std::string_view text) {
 
 }  // namespace
 
-SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, SqlResult<Tree> tree) {
+SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, SqlResult<Tree> tree,
+                                                      const IsDroppedTable& is_dropped) {
   auto written = read_query(reading, std::move(tree));
   if (!written) return std::unexpected(std::move(written.error()));
-  if (auto typed = check_types_used_by(reading.text, *written, reading.schema); !typed)
+  if (auto typed = check_types_used_by(reading.text, *written, reading.schema, is_dropped); !typed)
     return std::unexpected(std::move(typed.error()));
   return Statement::of(reading.text, *std::move(written));
 }
 
-SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading, const TakesUnsealedMarks& takes_marks) try {
+SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading, const TakesUnsealedMarks& takes_marks,
+                                                     const IsDroppedTable& is_dropped) try {
   if (auto checked = check_utf8(reading.text); !checked) return std::unexpected(checked.error());
   auto tree = Tree::of(reading.text);
   // libpg_query refuses a comment within NOT IN, WITH TIME ZONE and other pairs of words for which it looks ahead.
@@ -100,11 +101,12 @@ SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading, con
   if (const auto text = *plain || !tree ? *plain : with_known_lengths(tree->root(), reading)) {
     Reading again = reading;
     again.text = *text;
-    return read_statement(again, takes_marks);
+    return read_statement(again, takes_marks, is_dropped);
   }
   if (auto exact = tree ? check_exact_names(tree->root(), reading) : SqlResult<void>{}; !exact)
     return std::unexpected(exact.error());
-  if (is_query(reading.text) && !(tree && into_clause(tree->root()))) return query_statement(reading, std::move(tree));
+  if (is_query(reading.text) && !(tree && into_clause(tree->root())))
+    return query_statement(reading, std::move(tree), is_dropped);
   if (tree)
     if (auto read = statement_of_tree(tree->root(), reading); !read || *read) return read;
   return statement_in_dialect(reading, tree ? nullptr : &tree.error(), takes_marks);

@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "pg/define/statement.hpp"
+#include "pg/execute/missing_types.hpp"
 #include "pg/translate/reading.hpp"
 
 namespace ddb::pg {
@@ -13,8 +14,10 @@ namespace ddb::pg {
 using TakesUnsealedMarks = std::function<bool()>;
 
 /// 22021: the text is no UTF-8. Errors of the readers, with their place in the text.
-SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading, const TakesUnsealedMarks& takes_marks = {});
+SqlResult<std::shared_ptr<Statement>> read_statement(const Reading& reading, const TakesUnsealedMarks& takes_marks = {},
+                                                     const IsDroppedTable& is_dropped = {});
 /// Of a text that is_query(). `tree`: what Tree::of() has made of it.
-SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, SqlResult<Tree> tree);
+SqlResult<std::shared_ptr<Statement>> query_statement(const Reading& reading, SqlResult<Tree> tree,
+                                                      const IsDroppedTable& is_dropped = {});
 
 }  // namespace ddb::pg

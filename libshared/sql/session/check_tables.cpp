@@ -16,6 +16,7 @@
 #include "sql/row/module.hpp"
 #include "sql/row/query.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/schema_text/partition_tree.hpp"
 #include "sql/session/integrity.hpp"
 
 namespace ddb::sql {
@@ -31,11 +32,13 @@ using CheckFindings = Result<std::vector<CheckFinding>>;
 /// Of the stored table with this name, or of all that the role may read.
 CheckFindings stored_findings(Executor& executor, const std::string& name) {
   const auto schema = executor.workspace().schema();
-  if (!name.empty() && schema->relation_id(name) == 0 && !to_lower(name).starts_with("sqlite_"))
+  constexpr std::array<std::string_view, 3> own_tables{"sqlite_master", "sqlite_schema", "sqlite_sequence"};
+  if (!name.empty() && schema->relation_id(name) == 0 && !std::ranges::contains(own_tables, to_lower(name)))
     return std::unexpected(no_such_table(name));
+  const std::string stored = root_of(*schema, name);  // it has the rows of a partition
   std::vector<CheckFinding> all;
   for (const auto& [id, table] : schema->tables) {
-    if (!name.empty() && !same_name(table.name, name)) continue;
+    if (!name.empty() && !same_name(table.name, stored)) continue;
     if (!executor.privileges().may(Right::select, id)) {
       if (name.empty()) continue;
       return fail(SqlState::insufficient_privilege, "permission denied for table " + name);

@@ -99,5 +99,5 @@ TEST_CASE("a new column of a temporary table has its constraints checked against
        "ALTER TABLE s ADD e DEFAULT 3 CHECK (e >= a); ALTER TABLE s ADD f AS (c) NOT NULL; ALTER TABLE s ADD g AS (a) NOT NULL;"
        "SELECT * FROM s; SELECT * FROM pragma_quick_check('s', 'temp'); SELECT * FROM pragma_integrity_check('t');"
        "SELECT * FROM pragma_quick_check; SELECT name, quick_check FROM sqlite_schema, pragma_quick_check(name);"
-       "SELECT * FROM pragma_integrity_check('typo');");
+       "SELECT * FROM pragma_integrity_check('typo'); SELECT * FROM pragma_integrity_check('sqlite_typo');");
 }
