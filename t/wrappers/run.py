@@ -24,6 +24,7 @@ TIMED_OUT = "57014"
 READ_RELATIONS_MAX = 12
 REFUSED_SHARE_MAX = 0.1
 EQUAL_MIN = 10
+FURTHER_SCRIPTS_MAX = 8
 
 
 def listed_differences():
@@ -171,6 +172,15 @@ def passes(scripts, options):
             yield choice.choice(suitable), [wrapper.name for wrapper in pair]
 
 
+def further_scripts(examination, wrapper, scripts, by_script):
+    """The sample may have only scripts that a wrapper cannot wrap, so it gets more while it has applied too seldom."""
+    others = [script for script in scripts if wrapper.suits(script) and [wrapper.name] not in by_script.get(script.name, ())]
+    for script in random.Random(examination.seed).sample(others, min(len(others), FURTHER_SCRIPTS_MAX)):
+        if examination.has_applied(examination.counts[wrapper.name], wrapper.share):
+            return
+        yield script
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("base", type=int, help="the first of 100 free ports")
@@ -198,6 +208,7 @@ def main():
         if all(wrapper.suits(script) for wrapper in WRAPPERS if wrapper.name in names):
             by_script[script.name].append(names)
 
+    asserts_shares = not options.files and not options.wrappers and options.scripts == "*"
     cluster = Cluster(f"cluster-{options.base}", options.base)
     examination = Examination(cluster, Server(Ports(options.postgresql)), options.seed)
     try:
@@ -205,9 +216,12 @@ def main():
             plain = examination.plain_pass(script)
             for names in by_script[script.name]:
                 examination.wrapped_pass(script, plain, names)
+        for wrapper in (wrapper for wrapper in WRAPPERS if asserts_shares and not wrapper.missing()):
+            for script in further_scripts(examination, wrapper, scripts, by_script):
+                examination.wrapped_pass(script, examination.plain_pass(script), [wrapper.name])
     finally:
         cluster.stop()
-    rare = examination.summary(asserts_shares=not options.files and not options.wrappers and options.scripts == "*")
+    rare = examination.summary(asserts_shares)
     for wrapper in filter(lambda wrapper: wrapper.missing(), WRAPPERS):
         print(f"skipped: {wrapper.name} needs {wrapper.missing()}")
     if rare:
