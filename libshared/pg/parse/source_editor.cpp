@@ -7,6 +7,7 @@
 #include "pg/parse/layout.hpp"
 #include "pg/parse/respelling.hpp"
 #include "pg/parse/token_map.hpp"
+#include "pg/type/scan.hpp"
 #include "sql/rewrite/rewriter.hpp"
 
 namespace ddb::pg {
@@ -14,8 +15,6 @@ namespace ddb::pg {
 namespace {
 
 constexpr size_t no_place = std::string_view::npos;
-
-bool is_ascii_letter(char c) { return sql::lower(c) >= 'a' && sql::lower(c) <= 'z'; }
 
 /// A space beyond the ends of the text.
 char byte_at(std::string_view text, size_t offset) { return offset < text.size() ? text[offset] : ' '; }
