@@ -66,7 +66,8 @@ test_expect_success 'so does a view of a table that the role cannot see' '
 
 test_expect_success 'other tables stay usable' '
 	is "WITH q AS (SELECT 1), d AS (DELETE FROM log WHERE false RETURNING 1) SELECT count(*) FROM d, q" 0 &&
-	sql -c "REFRESH MATERIALIZED VIEW kept" && is "TABLE kept" 1 && is "TABLE asked" ""
+	sql -c "REFRESH MATERIALIZED VIEW kept" && is "TABLE kept" 1 &&
+	is "SELECT count(*) FROM log AS OF SYSTEM TIME '\''-1ms'\''" 1 && is "TABLE asked" ""
 '
 
 test_expect_success 'the rows can still be copied out, and dumped' '

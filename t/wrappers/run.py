@@ -133,9 +133,13 @@ class Examination:
         return [name for name in shares if asserts_shares and not self.has_applied(self.counts[name], shares[name])]
 
     @staticmethod
-    def has_applied(counts, share):
+    def has_judged_enough(counts, share):
+        return counts["equal"] > max(share * (counts.total() - counts["differs-alone"]), EQUAL_MIN)
+
+    @classmethod
+    def has_applied(cls, counts, share):
         total = counts.total() - counts["differs-alone"]
-        return counts["equal"] > max(share * total, EQUAL_MIN) and counts["refused"] <= REFUSED_SHARE_MAX * total
+        return cls.has_judged_enough(counts, share) and counts["refused"] <= REFUSED_SHARE_MAX * total
 
 
 def can_pair(one, other):
@@ -176,7 +180,7 @@ def further_scripts(examination, wrapper, scripts, by_script):
     """The sample may have only scripts that a wrapper cannot wrap, so it gets more while it has applied too seldom."""
     others = [script for script in scripts if wrapper.suits(script) and [wrapper.name] not in by_script.get(script.name, ())]
     for script in random.Random(examination.seed).sample(others, min(len(others), FURTHER_SCRIPTS_MAX)):
-        if examination.has_applied(examination.counts[wrapper.name], wrapper.share):
+        if examination.has_judged_enough(examination.counts[wrapper.name], wrapper.share):
             return
         yield script
 

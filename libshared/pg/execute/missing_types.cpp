@@ -14,6 +14,7 @@
 #include "pg/type/composite.hpp"
 #include "pg/type/types.hpp"
 #include "sql/bind/sources.hpp"
+#include "sql/read/as_of.hpp"
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/row_security.hpp"
@@ -78,11 +79,13 @@ class MissingTypes {
 
   const Loss* used_by(std::string_view sql, const IsDroppedTable& is_dropped = {}) const {
     if (by_relation_.empty()) return nullptr;
+    const sql::ParsedStatement s = sql::parse_statement(sql);
+    if (const auto past = sql::find_as_of(s)) return used_by(sql::without(s, *past), is_dropped);  // the tree lacks that clause
     const Loss* out = &by_relation_.begin()->second;  // a statement without a tree may use any
     const auto is_lost = [&](const std::string& name) {
       return (out = of(name)) != nullptr && !(is_dropped && is_dropped(name));
     };
-    return sql::may_use_relation(sql::parse_statement(sql), is_lost) ? out : nullptr;
+    return sql::may_use_relation(s, is_lost) ? out : nullptr;
   }
 
  private:

@@ -168,7 +168,8 @@ SqlResult<std::shared_ptr<Statement>> Planner::read(Reading reading) {
            takes_unsealed_marks(connection_.session());
   };
   const auto is_dropped = [&](std::string_view name) {
-    return !state_.surroundings.schema()->has_relation(reading.schema.relation_id(name));
+    const sql::Table* const table = reading.schema.find_table(name);
+    return table != nullptr && table->id < sql::temporary_ids && !state_.surroundings.schema()->has_relation(table->id);
   };
   auto made = read_statement(reading, takes_marks, is_dropped);
   if (made) (*made)->leniencies = std::move(leniencies);
