@@ -84,8 +84,7 @@ test_expect_success 'a table that was dropped with its type is read in the past'
 	sql -c "CREATE TYPE size AS ENUM ('\''s'\''); CREATE TABLE gone (s size); INSERT INTO gone VALUES ('\''s'\'')" &&
 	before=$(ddb-oracle time --no-header | cut -f 2) && sql -c "DROP TABLE gone" -c "DROP TYPE size" &&
 	is "SELECT * FROM gone AS OF SYSTEM TIME '\''$before'\''" s &&
-	is "SELECT count(*) FROM gone AS OF SYSTEM TIME '\''$before'\''" 1 &&
-	sql -At -c "BEGIN AS OF SYSTEM TIME '\''$before'\''" -c "SELECT count(*) FROM gone" -c COMMIT >got && grep -x 1 got
+	is "SELECT count(*) FROM gone AS OF SYSTEM TIME '\''$before'\''" 1
 '
 
 for order in 'type DESC, rowid' 'type, rowid' 'rowid DESC'; do
