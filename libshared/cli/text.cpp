@@ -69,12 +69,18 @@ std::string one_line(std::string_view text) {
 
 std::string valid_utf8(std::string_view text) {
   std::string out;
+  size_t copied = 0;
   for (size_t at = 0; at < text.size();) {
-    const auto point = decode(text.substr(at));
-    if (point) out.append(text.substr(at, point->bytes));
-    else out += "\ufffd";
-    at += point ? point->bytes : 1;
+    if ((text[at] & 0x80) == 0) {
+      ++at;
+    } else if (const auto point = decode(text.substr(at))) {
+      at += point->bytes;
+    } else {
+      out.append(text.substr(copied, at - copied)).append("\ufffd");
+      copied = ++at;
+    }
   }
+  out.append(text.substr(copied));
   return out;
 }
 

@@ -19,7 +19,10 @@ struct ShapeToken {
   std::string_view text{};
   bool spaced = false;  // space or a comment stands before it
 
-  bool is(std::string_view what) const { return (kind == Kind::word || kind == Kind::symbol) && sql::equal_nocase(text, what); }
+  bool is(std::string_view word) const {
+    return text.size() == word.size() && kind == Kind::word && sql::equal_nocase(text, word);
+  }
+  bool is(char symbol) const { return kind == Kind::symbol && text.starts_with(symbol); }
 };
 
 bool begins_word(char c) { return (sql::lower(c) >= 'a' && sql::lower(c) <= 'z') || c == '_' || (c & 0x80) != 0; }
@@ -110,6 +113,8 @@ class ShapeScanner {
 /// Collects the tokens of a shape.
 class ShapeBuilder {
  public:
+  ShapeBuilder() { tokens_.reserve(32); }
+
   void add(ShapeToken token) {
     if (names_a_value(token)) token.kind = Kind::value;
     if (token.kind == Kind::value && is_digit(token.text.front()) && back(0).is("BY")) token.kind = Kind::word;  // of a column
@@ -118,14 +123,14 @@ class ShapeBuilder {
       tokens_.pop_back();
     }
     tokens_.push_back(token);
-    if (token.is("(")) opened_.push_back(tokens_.size() - 1);
-    if (!token.is(")") || opened_.empty()) return;
+    if (token.is('(')) opened_.push_back(tokens_.size() - 1);
+    if (!token.is(')') || opened_.empty()) return;
     shorten(opened_.back());
     opened_.pop_back();
   }
 
   StatementShape finish() {
-    while (back(0).is(";")) tokens_.pop_back();
+    while (back(0).is(';')) tokens_.pop_back();
     return {.id = hash(), .verb = verb(), .text = text()};
   }
 
@@ -133,7 +138,7 @@ class ShapeBuilder {
   using Kind = ShapeToken::Kind;
 
   const ShapeToken& at(size_t i) const {
-    static const ShapeToken none;
+    static constexpr ShapeToken none;
     return i < tokens_.size() ? tokens_[i] : none;
   }
   const ShapeToken& back(size_t n) const { return at(tokens_.size() - 1 - n); }
@@ -145,18 +150,18 @@ class ShapeBuilder {
   }
 
   /// A minus that is no subtraction, as far as that can be told without knowing keywords.
-  bool ends_in_sign() const { return back(0).is("-") && back(1).kind == Kind::symbol && !back(1).is(")") && !back(1).is("]"); }
+  bool ends_in_sign() const { return back(0).is('-') && back(1).kind == Kind::symbol && !back(1).is(')') && !back(1).is(']'); }
 
   /// The parenthesis at `open` was just closed.
   void shorten(size_t open) {
-    const auto is_listed = [](const ShapeToken& one) { return one.kind == Kind::value || one.is(","); };
+    const auto is_listed = [](const ShapeToken& one) { return one.kind == Kind::value || one.is(','); };
     if (at(open - 1).is("IN") && at(open + 1).kind == Kind::value &&
         std::all_of(tokens_.begin() + open + 1, tokens_.end() - 1, is_listed)) {
       tokens_.resize(open + 2);
       tokens_.insert(tokens_.end(), {{.kind = Kind::more}, {.kind = Kind::symbol, .text = ")"}});
     } else if (at(open - 1).is("VALUES")) {
       rows_end_ = tokens_.size();
-    } else if (open == rows_end_ + 1 && at(rows_end_).is(",")) {
+    } else if (open == rows_end_ + 1 && at(rows_end_).is(',')) {
       tokens_.resize(rows_end_);
       if (back(0).kind != Kind::more) tokens_.push_back({.kind = Kind::more});
       rows_end_ = tokens_.size();
@@ -193,10 +198,10 @@ class ShapeBuilder {
                                                                                     {"CREATE", definition},
                                                                                     {"ALTER", definition},
                                                                                     {"DROP", definition}});
-    if (at(0).is("(")) return select;
+    if (at(0).is('(')) return select;
     int depth = 0;
     for (const ShapeToken& one : tokens_) {
-      depth += one.is("(") ? 1 : one.is(")") ? -1 : 0;
+      depth += one.is('(') ? 1 : one.is(')') ? -1 : 0;
       for (const auto& [word, verb] : verbs)
         if (depth == 0 && one.is(word)) return verb;
       if (!at(0).is("WITH")) break;
@@ -224,7 +229,7 @@ class ShapeBuilder {
 /// SQLite takes "text" for a string wherever it can be one and no column has that name.
 bool may_be_string(const ShapeToken& earlier, const ShapeToken& before, const ShapeToken& after) {
   if (before.is("FROM")) return earlier.is("DISTINCT");
-  return !before.is(".") && !after.is(".") && !before.is("JOIN") && !before.is("INTO") && !before.is("UPDATE") &&
+  return !before.is('.') && !after.is('.') && !before.is("JOIN") && !before.is("INTO") && !before.is("UPDATE") &&
          !before.is("TABLE");
 }
 

@@ -45,6 +45,7 @@ bool has_newer_grammar() {
 
 constexpr size_t name_max = 63;  // bytes: the grammar cuts longer names, which ddb keeps whole
 constexpr char long_name_mark = '\x01';
+constexpr size_t shallow_tokens = 400;  // so many need no stack of their own
 
 bool is_word_byte(char c) { return (c & 0x80) != 0 || sql::is_digit(c) || (sql::lower(c) >= 'a' && sql::lower(c) <= 'z'); }
 
@@ -73,6 +74,7 @@ std::vector<std::string> take_long_names(std::string& text) {
 
 /// An upper bound that needs no knowledge of quotes: a run of letters or digits, or any other visible character.
 size_t tokens_at_most(std::string_view text) {
+  if (text.size() <= shallow_tokens) return text.size();
   size_t count = 0;
   for (size_t i = 0; i < text.size(); ++i)
     count += text[i] != ' ' && !(i > 0 && is_word_byte(text[i]) && is_word_byte(text[i - 1]));
@@ -90,7 +92,7 @@ size_t tokens_scanned(const std::string& text) {
 
 /// The library writes its tree recursively and without a limit: 1 + 1 + ... is as deep as it is long. Only pages that are used cost memory.
 PgQueryParseResult parse_on_own_stack(const std::string& text, size_t tokens) {
-  constexpr size_t shallow_tokens = 400, bytes_per_token = 256, bytes_besides = 256 << 10;
+  constexpr size_t bytes_per_token = 256, bytes_besides = 256 << 10;
   ++sql::parse_counts.grammar_runs;
   if (tokens <= shallow_tokens) return pg_query_parse(text.c_str());
   namespace context = boost::context;
@@ -220,7 +222,8 @@ class TreeReader {
   std::string_view string() {
     char* const begin = ++at_;
     char* end = begin;
-    for (; *at_ != '"'; ++at_) {
+    while (*end != '"' && *end != '\\') ++end;
+    for (at_ = end; *at_ != '"'; ++at_) {
       char c = *at_;
       if (c == '\\' && *++at_ == 'u') {
         std::from_chars(at_ + 1, at_ + 5, c, 16);

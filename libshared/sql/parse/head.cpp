@@ -16,7 +16,7 @@ std::string_view ParsedStatement::cut(TokenSpan span) const {
 }
 
 bool ParsedStatement::is(size_t token, std::string_view keyword) const {
-  return token < tokens.size() && tokens[token].kind == TokenKind::word && equal_nocase(at(token), keyword);
+  return token < tokens.size() && tokens[token].size == keyword.size() && tokens[token].kind == TokenKind::word && equal_nocase(at(token), keyword);
 }
 
 bool ParsedStatement::symbol(size_t token, std::string_view wanted) const {

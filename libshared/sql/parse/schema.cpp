@@ -195,7 +195,7 @@ namespace {
 
 template <class Map>
 auto looked_up(const Map& objects, std::string_view name) -> typename Map::mapped_type {
-  const auto at = objects.find(name);
+  const auto at = objects.empty() ? objects.end() : objects.find(name);
   return at == objects.end() ? nullptr : at->second;
 }
 

@@ -6,6 +6,8 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <ranges>
+#include <unordered_map>
 
 #include "base/assert.hpp"
 
@@ -134,7 +136,15 @@ std::set<int> argument_counts(std::string_view sql_function) {
 }
 
 std::span<const Signature> signatures_of(std::string_view name) {
-  return std::ranges::equal_range(signatures(), name, {}, &Signature::name);
+  // The binder asks several times for each call.
+  static const auto by_name = [] {
+    std::unordered_map<std::string_view, std::span<const Signature>> out;
+    for (const auto alike : std::views::chunk_by(signatures(), [](auto& a, auto& b) { return a.name == b.name; }))
+      out.emplace(alike.front().name, alike);
+    return out;
+  }();
+  const auto found = by_name.find(name);
+  return found == by_name.end() ? std::span<const Signature>{} : found->second;
 }
 
 std::span<const Signature> sqlite_signatures_of(std::string_view name) {
