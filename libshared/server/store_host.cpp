@@ -183,13 +183,6 @@ void StoreHost::shrink() {
   turn_soon();
 }
 
-/// The task, unless the host is gone by then.
-net::Task StoreHost::guarded(net::Task task) {
-  return [alive = alive_, task = std::move(task)]() mutable {
-    if (*alive) task();
-  };
-}
-
 SnapshotFiles::Events StoreHost::file_events() {
   return {[this](uint64_t id, Result<env::SnapshotMade> made) {
             core_->snapshot_made(id, std::move(made), net::Loop::now());

@@ -90,7 +90,12 @@ class StoreHost {
   StoreHost(net::Loop& loop, std::unique_ptr<lmdb::Engine> store, const std::string& directory, const StoreHostOptions& options,
             StoreHostEvents events);
   Result<void> recover(replica::MachineFactory factory);
-  net::Task guarded(net::Task task);
+  /// The task, unless the host is gone by then. One that captures only the host needs no allocation.
+  net::Task guarded(auto task) {
+    return [alive = alive_, task = std::move(task)]() mutable {
+      if (*alive) task();
+    };
+  }
   SnapshotFiles::Events file_events();
   void fetched();
   void tell_waiting(bool is_stalled);
