@@ -24,7 +24,8 @@ ALL_CXXFLAGS += $(if $(filter -O2,$(CXXFLAGS)),-DNDEBUG)
 # The checks of libstdc++ add 6 to 9 percent to the instructions of a scan, so only builds with sanitizers have them.
 ALL_CXXFLAGS += $(if $(findstring -fsanitize,$(CXXFLAGS)),-D_GLIBCXX_ASSERTIONS)
 # On x86, g++ clears a struct with `rep stos`, which takes longer to start than a few stores take.
-ALL_CXXFLAGS += $(if $(findstring clang,$(CXX)),,$(if $(filter x86_64-%,$(shell $(CXX) -dumpmachine)),-mstringop-strategy=libcall))
+GCC_ON_X86 := $(if $(findstring clang,$(CXX)),,$(filter x86_64-%,$(shell $(CXX) -dumpmachine)))
+ALL_CXXFLAGS += $(if $(GCC_ON_X86),-mstringop-strategy=libcall)
 # With huge pages, the compiler has fewer page faults. Without the second setting, ccache ignores what has a precompiled header.
 COMPILE := GLIBC_TUNABLES=glibc.malloc.hugetlb=1 CCACHE_SLOPPINESS=pch_defines,time_macros $(shell command -v ccache) $(CXX)
 # By default, g++ spends a tenth of its time collecting garbage.
@@ -181,8 +182,9 @@ $(call objects,$(addprefix t/unit/,$(uses_gateway) sql migrate pg move)): $(BUIL
 endif
 
 # No statement runs in these programs, and -Og compiles in two thirds of the time. It must reach no server: of the copies of an inline
-# function, the linker keeps the first, however slow it is.
-$(call objects,libshared/console tools/ddb-console tools/ddb-status): private ALL_CXXFLAGS += $(if $(filter -O2,$(CXXFLAGS)),-Og)
+# function, the linker keeps the first, however slow it is. Without two options that -O2 implies, g++ ignores the precompiled header.
+$(call objects,libshared/console tools/ddb-console tools/ddb-status): private ALL_CXXFLAGS += \
+  $(if $(filter -O2,$(CXXFLAGS)),-Og $(if $(GCC_ON_X86),-munroll-only-small-loops -mvzeroupper))
 
 # A statement by key passes through these, in hundreds of short calls that move a string or copy a shared pointer.
 # To inline them saves a twentieth of its instructions.
