@@ -118,4 +118,21 @@ test_expect_success 'tests that compute begin first, then those that may take lo
 	DDB_TEST_JOBS=1 order/scripts/run-tests && printf "%s\n" c b a >expected && test_cmp expected order/ran
 '
 
+cat >turns.py <<'END'
+import pathlib, record
+def looks(running, loads):
+    for number in range(running):
+        pathlib.Path(f"turns/{number}.tap").touch()
+    left = list(loads)
+    record.runnable_threads = lambda: left.pop(0)
+    record.await_turn("turns")
+    return len(loads) - len(left)
+print(looks(5, [9999]), looks(6, [9999, 9999, 0, 0]), end=" ")
+pathlib.Path("turns/times.tsv").write_text("t/0.t\t1\t1\n")
+print(looks(6, [9999]))
+END
+test_expect_success 'beyond the first six, a test waits until the processors have room' '
+	mkdir turns && test "$(PYTHONPATH=$top/t/lib python3 -B turns.py)" = "0 3 0"
+'
+
 test_done

@@ -1,6 +1,9 @@
-"""record.py DIR TEST: runs a test for prove. Keeps its output in DIR/NAME.tap, and adds its times to DIR/times.tsv."""
+"""record.py DIR [--in-turn] TEST: runs a test for prove. Keeps its output in DIR/NAME.tap, and adds its times to DIR/times.tsv.
+
+With --in-turn, the test starts only when the processors have room for it."""
 
 import ctypes
+import fcntl
 import os
 import subprocess
 import sys
@@ -8,6 +11,30 @@ import time
 from pathlib import Path
 
 PR_SET_CHILD_SUBREAPER = 36
+THREADS_PER_PROCESSOR = 3  # that want to run; with more, nothing ends sooner, and servers miss their heartbeats
+TESTS_MIN = 6  # that run however busy the machine is, perhaps with other work
+
+
+def runnable_threads():
+    """The mean over half a second, without this one. The load average would lag by a minute."""
+    samples = []
+    for _ in range(10):
+        time.sleep(0.05)
+        samples.append(int(Path("/proc/loadavg").read_text().split()[3].split("/")[0]) - 1)
+    return sum(samples) / len(samples)
+
+
+def running_tests(directory):
+    times = Path(directory, "times.tsv")
+    return len(list(Path(directory).glob("*.tap"))) - (times.read_text().count("\n") if times.exists() else 0)
+
+
+def await_turn(directory):
+    """Tests pass one by one, so each sees the load of those before it."""
+    with Path(directory, "turn").open("w") as turn:
+        fcntl.flock(turn, fcntl.LOCK_EX)
+        while running_tests(directory) >= TESTS_MIN and runnable_threads() > THREADS_PER_PROCESSOR * os.cpu_count():
+            pass
 
 
 def reap_orphans():
@@ -21,7 +48,10 @@ def reap_orphans():
         pass
 
 
-def main(directory, test):
+def main(directory, *arguments):
+    test = arguments[-1]
+    if "--in-turn" in arguments:
+        await_turn(directory)
     # Servers outlive the ddb-up that has started them. Their processor time is counted only if they become our children.
     ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
     tap = Path(directory, Path(test).name + ".tap")
