@@ -1,8 +1,8 @@
 #!/bin/sh
 # Each object of ways-out/kinds.txt is dropped, each table truncated, and then their database: the commands of ddb-backup history bring back
-# the same rows, definitions, rights and settings.
+# the same rows, definitions, rights and settings. The usual run takes a third of the tables and of their parts.
 test_seconds=4200
-test_computes=170
+test_computes=80
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 
@@ -51,9 +51,10 @@ is_undone() {
 	pg "$1" && undo && test -s undo.sh && state >actual && diff expected actual
 }
 
-# each_is_undone COUNT: of at least so many statements on the standard input.
+# each_is_undone COUNT [THIRD]: of at least so many statements on the standard input. With 0, 1 or 2, the usual run takes that third.
 each_is_undone() {
-	cat >statements && test "$(wc -l <statements)" -ge "$1" && : >wrong || return
+	cat >listed && test "$(wc -l <listed)" -ge "$1" && : >wrong || return
+	awk -v third="$(test_size "${2-}" '')" 'third == "" || NR % 3 == third' listed >statements
 	while read -r statement; do
 		is_undone "$statement" </dev/null >said 2>&1 || { echo "== $statement" && cat undo.sh said && state >expected; } >>wrong
 	done <statements
@@ -72,8 +73,8 @@ test_set_up 'a database with every kind, and its backup' '
 	pg "INSERT INTO stock VALUES (20)" && : >commands && undo && state >expected
 '
 
-test_expect_success 'DROP TABLE ... CASCADE' 'relations rp "DROP TABLE %s CASCADE" | each_is_undone 45'
-test_expect_success 'TRUNCATE ... CASCADE' 'relations rp "TRUNCATE %s CASCADE" | grep -v " pages " | each_is_undone 46'
+test_expect_success 'DROP TABLE ... CASCADE' 'relations rp "DROP TABLE %s CASCADE" | each_is_undone 45 0'
+test_expect_success 'TRUNCATE ... CASCADE' 'relations rp "TRUNCATE %s CASCADE" | grep -v " pages " | each_is_undone 46 1'
 test_expect_success 'a key that a strict client gave has not used up its sequence by returning' '
 	test "$(pg "BEGIN; SET LOCAL ddb.strict = on; INSERT INTO badge DEFAULT VALUES RETURNING id < 900000; ROLLBACK")" = t
 '
@@ -132,7 +133,7 @@ DROP TABLE spelt; DROP COLLATION caseless, swedish
 DROP SCHEMA shop CASCADE; DROP TYPE mood, pair, span; DROP DOMAIN positive; DROP EXTENSION citext
 EOF
 
-test_expect_success 'indexes, triggers, policies, constraints and functions' 'pg "$(cat parts.sql)" | each_is_undone 30'
+test_expect_success 'indexes, triggers, policies, constraints and functions' 'pg "$(cat parts.sql)" | each_is_undone 30 2'
 test_expect_success 'rules, sequences, schemas, types, collations and extensions' 'each_is_undone 8 <others.sql'
 
 test_expect_success 'an index of documents in another table is refused' '

@@ -12,7 +12,7 @@ test_seconds=3000
 	grep -q MERGE_WHEN_NOT_MATCHED_BY_SOURCE "$top/build/newer/bin/ddb-route"
 '
 
-for number in 5000 5021 7000 7004 7005 7008 7011 7016 7211 7220 7233 7234; do
+for number in 5000 5021 7000 7005 7011 7016 7211 7220 7233 7234 $(test_size '' '7004 7008'); do
 	with_newer $number
 done
 
