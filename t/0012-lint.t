@@ -1,5 +1,5 @@
 #!/bin/sh
-# C++ that is new since the first release passes the linter, by .clang-tidy: what changed since the last one, or, by `make lint`, all of it.
+# C++ that is new since the first release passes the linter, by .clang-tidy: what changed since the commit `linted`, or, by `make lint`, all of it.
 test_seconds=4200
 test_computes=300
 test_ci_only=yes
@@ -16,14 +16,14 @@ older=':!libshared/sql/schema/foreign_key.cpp :!libshared/sql/schema/alter_table
 	:!libshared/sql/numbering/row_ids.hpp :!libshared/sql/parse/schema.cpp :!libshared/sql/row/row_expressions.cpp
 	:!libshared/sql/condition/index_expressions.cpp :!libshared/pg/catalog/constraints.cpp :!libshared/pg/catalog/settings.cpp
 	:!libshared/pg/protocol/copy_in.cpp :!libshared/pg/type/zone.cpp :!libshared/pg/type/zone.hpp :!libshared/shell/dump.cpp'
-last=7e7fb9ab
-git -C "$top" cat-file -e "$last^{commit}" 2>/dev/null || test_skip_all 'no history: it is not a clone'
+linted=d2cf9777 # CI has passed on it
+git -C "$top" cat-file -e "$linted^{commit}" 2>/dev/null || test_skip_all 'no history: it is not a clone'
 clang_tidy=$(command -v clang-tidy-22) || test_skip_all 'no clang-tidy 22, which can read the library of GCC 16'
 
 # shellcheck disable=SC2086 # a list
 git -C "$top" diff --find-renames=30% -l0 --diff-filter=A --name-only "$first" -- 'scripts/*.c' '*.cpp' '*.hpp' $older | sort >new
 if [ "${DDB_LINT-}" != all ]; then
-	git -C "$top" diff --name-only "$last" -- 'scripts/*.c' '*.cpp' '*.hpp' | sort | comm -12 new - >changed
+	git -C "$top" diff --name-only "$linted" -- 'scripts/*.c' '*.cpp' '*.hpp' | sort | comm -12 new - >changed
 	mv changed new
 fi
 
