@@ -47,7 +47,9 @@ void Arrivals::heard(Place who, FirstWords words) {
   Beginning beginning{*who->connection};
   switch (words) {
     case FirstWords::none: waiting_.erase(who); return;
-    case FirstWords::tls: return secure(who);
+    case FirstWords::tls:
+      // A handshake takes milliseconds. A busy server that made them for those who have given up would be late for their next attempts too.
+      return beginning.has_peer_left() ? turn_away(who, "it has left before its handshake began") : secure(who);
     case FirstWords::ask_tls:
       beginning.drop(request_bytes);
       beginning.say("S");

@@ -11,6 +11,7 @@
 #include <boost/asio/ssl/stream.hpp>
 #include <linux/sockios.h>
 #include <netinet/tcp.h>
+#include <poll.h>
 #include <pwd.h>
 #include <span>
 #include <sys/ioctl.h>
@@ -380,6 +381,10 @@ void Connection::Impl::secure(const Keys& keys, bool as_server, bool certificate
 }
 
 void Beginning::first_bytes(std::function<void(BytesView)> done) { impl_.first_bytes(std::move(done), first_bytes_looks); }
+bool Beginning::has_peer_left() const {
+  pollfd asked{.fd = impl_.socket.native_handle(), .events = POLLRDHUP, .revents = 0};
+  return ::poll(&asked, 1, 0) > 0;
+}
 void Beginning::drop(size_t bytes) {
   std::array<char, first_bytes_max> gone{};
   (void)!::recv(impl_.socket.native_handle(), gone.data(), std::min(bytes, gone.size()), 0);  // they are there: see first_bytes()

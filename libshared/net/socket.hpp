@@ -30,6 +30,8 @@ class Beginning {
 
   /// Waits for the peer's first bytes, which stay to be read: eight, or as many as come within a moment. Empty: it has closed.
   void first_bytes(std::function<void(BytesView)> done);
+  /// Returns true if the peer has closed its side, although bytes of it may still be unread.
+  bool has_peer_left() const;
   /// Takes so many of them away.
   void drop(size_t bytes);
   void say(BytesView bytes);

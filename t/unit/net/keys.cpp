@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <array>
+#include <boost/asio/ip/tcp.hpp>
 #include <filesystem>
 #include <fstream>
 #include <optional>
@@ -177,6 +178,24 @@ TEST_CASE("a server that dies during a handshake is unavailable, and not one wit
   CHECK(resets == 2);
   REQUIRE(!*dialed);
   CHECK(dialed->error().code == Code::unavailable);
+}
+
+TEST_CASE("SE5: a server begins no handshake for a client that has given up") {
+  namespace ip = boost::asio::ip;
+  const TwoKeys both;
+  Loop loop;
+  for (const bool gives_up : {true, false}) {
+    std::string refused;
+    const auto listener = *Listener::open(
+        loop, any_port, {.connection = {.keys = both.open("node")}, .refused = [&](const std::string& line) { refused = line; }},
+        [](ConnectionPtr) { FAIL("it was let in"); });
+    ip::tcp::socket client{loop.io()};
+    client.connect({ip::address_v4::loopback(), listener->address().port});
+    client.send(boost::asio::buffer(std::string_view{"\x16\x03\xff\xff\xff no ClientHello"}));
+    if (gives_up) client.close();
+    run_until(loop, [&] { return !refused.empty(); }, std::chrono::seconds{30});
+    CHECK(refused.contains("has left before its handshake") == gives_up);
+  }
 }
 
 TEST_CASE("a user's certificate is no gateway's") {
