@@ -143,7 +143,7 @@ check: tests
 quick:
 	$(Q)scripts/quick
 
-# All that is new since the first release; t/0012-lint.t by itself looks at what has changed since the last one.
+# All that is new since the first release; t/0012-lint.t by itself looks at what has changed since the commit that it names.
 lint:
 	$(Q)DDB_LINT=all prove --verbose t/0012-lint.t
 

@@ -125,7 +125,7 @@ def looks(running, loads):
         pathlib.Path(f"turns/{number}.tap").touch()
     left = list(loads)
     record.runnable_threads = lambda: left.pop(0)
-    record.await_turn("turns")
+    record.await_turn("turns", pathlib.Path("turns/0.tap"))
     return len(loads) - len(left)
 print(looks(5, [9999]), looks(6, [9999, 9999, 0, 0]), end=" ")
 pathlib.Path("turns/times.tsv").write_text("t/0.t\t1\t1\n")

@@ -76,6 +76,7 @@ test_set_up 'a database with every kind, and its backup' '
 test_expect_success 'DROP TABLE ... CASCADE' 'relations rp "DROP TABLE %s CASCADE" | each_is_undone 45 0'
 test_expect_success 'TRUNCATE ... CASCADE' 'relations rp "TRUNCATE %s CASCADE" | grep -v " pages " | each_is_undone 46 1'
 test_expect_success 'a key that a strict client gave has not used up its sequence by returning' '
+	is_undone "DROP TABLE badge CASCADE" && is_undone "TRUNCATE badge" &&
 	test "$(pg "BEGIN; SET LOCAL ddb.strict = on; INSERT INTO badge DEFAULT VALUES RETURNING id < 900000; ROLLBACK")" = t
 '
 test_expect_success 'DROP VIEW ... CASCADE' '
@@ -121,6 +122,7 @@ UNION ALL SELECT format('DROP POLICY %I ON %s', polname, polrelid::regclass) FRO
 UNION ALL SELECT format('ALTER TABLE %s DROP CONSTRAINT %I', conrelid::regclass, conname) FROM pg_constraint
 	WHERE contype IN ('f', 'c', 'x') AND conrelid <> 0 AND conname <> 'sales_low_id_check' -- history lists no CHECK of one partition
 UNION ALL SELECT format('DROP ROUTINE %s CASCADE', oid::regprocedure) FROM pg_proc WHERE pronamespace = 2200
+ORDER BY 1
 EOF
 cat >others.sql <<'EOF'
 DROP RULE keep ON echo

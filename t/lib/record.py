@@ -29,12 +29,13 @@ def running_tests(directory):
     return len(list(Path(directory).glob("*.tap"))) - (times.read_text().count("\n") if times.exists() else 0)
 
 
-def await_turn(directory):
+def await_turn(directory, tap):
     """Tests pass one by one, so each sees the load of those before it."""
     with Path(directory, "turn").open("w") as turn:
         fcntl.flock(turn, fcntl.LOCK_EX)
         while running_tests(directory) >= TESTS_MIN and runnable_threads() > THREADS_PER_PROCESSOR * os.cpu_count():
             pass
+        tap.touch()
 
 
 def reap_orphans():
@@ -50,11 +51,11 @@ def reap_orphans():
 
 def main(directory, *arguments):
     test = arguments[-1]
-    if "--in-turn" in arguments:
-        await_turn(directory)
     # Servers outlive the ddb-up that has started them. Their processor time is counted only if they become our children.
     ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
     tap = Path(directory, Path(test).name + ".tap")
+    if "--in-turn" in arguments:
+        await_turn(directory, tap)
     started = time.monotonic()
     # Held back, because prove attends to no other test between a line of errors and the next line of output.
     errors = tap.with_suffix(".err")
