@@ -116,7 +116,8 @@ std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
   // A key's sequence and index are called as their table is: when that was renamed, they were.
   const bool followed = command.actions.size() == 1 && command.actions[0].renamed.empty() &&
                         !command.actions[0].renamed_to.empty() && !relation_number(*schema(), command.table) &&
-                        relation_number(*schema(), command.actions[0].renamed_to);
+                        relation_number(*schema(), command.actions[0].renamed_to) &&
+                        schema()->relation_id(command.actions[0].renamed_to) == 0;
   if (followed) return "ALTER TABLE";
   const bool own = is_own(alone);
   // What to run is decided by the schema, so that has to be the one after the wait.

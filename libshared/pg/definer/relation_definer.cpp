@@ -461,7 +461,8 @@ std::string RelationDefiner::rename_index(const RenameIndexCommand& command, boo
   const auto schema = command.index.starts_with(temporary_prefix) ? with_temporaries() : this->schema();
   const sql::Table* table = schema->find_table_of_index(command.index);
   if (table == nullptr) {
-    if (relation_number(*schema, command.name) || command.if_exists) return "ALTER INDEX";
+    const bool has_followed = relation_number(*schema, command.name) && schema->relation_id(command.name) == 0;
+    if (has_followed || command.if_exists) return "ALTER INDEX";
     stop("42704", "index \"" + command.index + "\" does not exist, or belongs to a constraint");
   }
   const auto index =
