@@ -5,6 +5,7 @@
 namespace ddb::pg {
 
 std::optional<TypeReference> TypeReference::of(std::string_view words) {
+  if (!words.contains('%')) return std::nullopt;
   const Tokens tokens = scan(words);
   const size_t count = tokens.last();
   if (count < 3 || !tokens.is(count - 2, "%")) return std::nullopt;
