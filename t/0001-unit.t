@@ -1,7 +1,8 @@
 #!/bin/sh
 # Unit tests of every layer, or of those that DDB_UNITS names: doctest speaks no TAP, so each program is one line here.
+# DDB_UNITS_WITHOUT has patterns of cases to leave out, with commas between them.
 test_seconds=4200
-test_computes=140
+test_computes=300
 . t/lib/tap.sh
 
 # By themselves and in a long run, the random cases try about four times as many seeds.
@@ -14,7 +15,7 @@ for unit in "$top"/t/unit/*/; do
 	case " ${DDB_UNITS-$layer} " in *" $layer "*) ;; *) continue ;; esac
 	case $layer in sql) seeds=$sql_seeds ;; pg) seeds=$(test_size DDB_STORM=1-2 "") ;; *) seeds= ;; esac
 	test_expect_success "unit tests of $layer" '
-		(cd "$top" && env $seeds "$test_build/unit-$layer" --no-colors=true) >said || { cat said && false; }
+		(cd "$top" && env $seeds "$test_build/unit-$layer" --no-colors=true ${DDB_UNITS_WITHOUT:+"--test-case-exclude=$DDB_UNITS_WITHOUT"}) >said || { cat said && false; }
 	'
 	grep -a "^SKIP$tab" said >skipped # from report_skip()
 	while IFS=$tab read -r _ title remedy; do

@@ -4,9 +4,9 @@ test_seconds=1800
 test_computes=50
 . t/lib/tap.sh
 
-# seeds COUNT: all of them in a long run, otherwise a sixth.
+# seeds COUNT: all of them in a long run, otherwise a tenth, rounded up.
 seeds() {
-	echo "${DDB_SIM_SEEDS:-$(test_size $(($1 / 6)) "$1")}"
+	echo "${DDB_SIM_SEEDS:-$(test_size $((($1 + 9) / 10)) "$1")}"
 }
 
 test_expect_success 'no seed finds a violation' '

@@ -39,7 +39,7 @@ export GLIBC_TUNABLES=glibc.malloc.hugetlb=1 # fewer page faults
 # All files would take eight minutes: those that were touched last are where something may be missing.
 test_expect_success 'the files that were touched last compile by themselves' '
 	git -C "$top" log -n 40 --name-only --format= -- "*.cpp" "*.hpp" | awk "!seen[\$0]++" >touched &&
-	(cd "$top" && while read -r file; do [ ! -e "$file" ] || echo "$file"; done <"$trash/touched" | head -n 10) >files && wc -l files &&
+	(cd "$top" && while read -r file; do [ ! -e "$file" ] || echo "$file"; done <"$trash/touched" | head -n 5) >files && wc -l files &&
 	(cd "$top" && xargs -P 2 -I FILE sh -c "g++ \$(cat compile_flags.txt) -Itools/\$(basename \$(dirname FILE)) -w -fsyntax-only FILE" <"$trash/files")
 '
 

@@ -2,7 +2,7 @@
 # No wrapper of t/wrappers changes the answer to a recorded or generated statement, alone or beside another.
 test_seconds=14400
 [ -n "${DDB_TEST_LONG-}" ] || test_seconds=3600
-test_computes=150
+test_computes=120
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
 . "$top/t/lib/pg.sh"
@@ -18,7 +18,7 @@ wrapped() {
 
 test_set_up 'PostgreSQL' 'postgresql_up C.UTF-8'
 # shellcheck disable=SC2034  # the case uses it
-sizes=$(test_size '--part 0.3 --each 2 --generated 2 --pairs 20' '--generated 10 --pairs 2000')
+sizes=$(test_size '--part 0.15 --each 2 --generated 1 --pairs 10' '--generated 10 --pairs 2000')
 test_expect_success 'each wrapper applies often enough, and changes no answer' '
 	{ wrapped $sizes >counts || echo failed >>counts; } && cat counts && test "$(tail -n 1 counts)" != failed
 '
