@@ -7,7 +7,7 @@ test_computes=60
 . "$top/t/lib/newer.sh"
 
 # The usual run keeps to PostgreSQL's dialect, which both libraries touch, without its slowest cases.
-DDB_UNITS_WITHOUT=$(test_size 'batches:*,comments:*,lists may*,open sessions*' '')
+DDB_UNITS_WITHOUT=$(test_size 'batches: each shape*,batches: seeded*,comments: none changes*,lists may*,open sessions*' '')
 export DDB_UNITS DDB_UNITS_WITHOUT
 for DDB_UNITS in pg $(test_size '' sql); do
 	with_newer 0001
