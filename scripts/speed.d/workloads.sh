@@ -45,6 +45,7 @@ script() { # WORKLOAD
 	update) echo --builtin=simple-update ;;
 	tpcb) echo --builtin=tpcb-like ;;
 	shop) echo "--file=$here/shop.sql" ;;
+	new_*) echo "--file=$here/new/${1#new_}.sql" ;;
 	esac
 }
 # read_pgbench OUTPUT FACTOR: sets tps and failed.
@@ -156,7 +157,7 @@ measure_bulk() {
 	done
 }
 
-# Instructions of a gateway alone, once it has run the same statements before.
+# Instructions of a gateway alone, once it has run the same statements before, or for new_* others of their kind.
 prepare_instructions() {
 	scale=1
 	prepare_pgbench "$1"
@@ -164,7 +165,9 @@ prepare_instructions() {
 	for workload in select update tpcb shop; do
 		client "$1" pgbench --no-vacuum --protocol=prepared --transactions=20 "$(script "$workload")"
 	done
-	client "$1" pgbench --no-vacuum --transactions=20 "$(script select)"
+	for workload in select new_select new_join new_update new_insert new_values; do
+		client "$1" pgbench --no-vacuum --transactions=20 "$(script "$workload")"
+	done
 }
 # count_run SIDE WORKLOAD PROTOCOL TRANSACTIONS: sets instructions.
 count_run() {
@@ -175,14 +178,22 @@ count_run() {
 	callgrind_control --dump "$gateway" >/dev/null 2>&1
 	instructions=$(awk '/^totals:/ { print $2 }' "$work/$1.count".*)
 }
+# least_of_runs SIDE WORKLOAD PROTOCOL TRANSACTIONS: sets least. Now and then the gateway also renews a lease or takes a sample.
+least_of_runs() {
+	least=''
+	for _ in 1 2 3; do
+		count_run "$@"
+		[ -n "$least" ] && [ "$least" -le "$instructions" ] || least=$instructions
+	done
+}
 # A run of one transaction is subtracted: pgbench's connections and first queries cost as much as 300 statements.
 counted() { # WORKLOAD PROTOCOL STATEMENTS-PER-TRANSACTION TRANSACTIONS
 	wanted "$1:1" || return 0
 	for side in $(sides); do
-		count_run "$side" "$1" "$2" 1
-		start=$instructions
-		count_run "$side" "$1" "$2" $(($4 + 1))
-		result "$1" 1 instructions "$side" $(((instructions - start) / ($3 * $4)))
+		least_of_runs "$side" "$1" "$2" 1
+		start=$least
+		least_of_runs "$side" "$1" "$2" $(($4 + 1))
+		result "$1" 1 instructions "$side" $(((least - start) / ($3 * $4)))
 	done
 }
 measure_instructions() {
@@ -191,4 +202,5 @@ measure_instructions() {
 	counted update prepared 5 200
 	counted tpcb prepared 7 200
 	counted shop prepared 9 200
+	for statement in select join update insert values; do counted "new_$statement" simple 1 200; done
 }
