@@ -245,7 +245,7 @@ Result<void> DatabaseImport::fill(sql::Session& session, Table& table) {
   if (auto made = table.continues ? Result<void>{} : create(session, table); !made) return made;
   if (auto copied = copy_rows(session, table); !copied) return copied;
   if (table.from.last_id)
-    if (auto moved = run(session, fmt::format("INSERT INTO sqlite_sequence VALUES({},{})", sql::quote_text(table.from.name),
+    if (auto moved = run(session, fmt::format("INSERT INTO main.sqlite_sequence VALUES({},{})", sql::quote_text(table.from.name),
                                               *table.from.last_id));
         !moved)
       return moved;

@@ -298,7 +298,7 @@ class Dump {
   Result<void> sequences() {
     // As in SQLite, an ordinary role finds sqlite_sequence only beside such a table.
     const bool has_counters = std::ranges::any_of(schema_->tables, [](const auto& entry) { return entry.second.autoincrement; });
-    const auto of_sqlite = has_counters ? counters("SELECT name, seq FROM sqlite_sequence") : Counters{};
+    const auto of_sqlite = has_counters ? counters("SELECT name, seq FROM main.sqlite_sequence") : Counters{};
     if (!of_sqlite) return std::unexpected(of_sqlite.error());
     for (const auto& [name, last] : *of_sqlite) {
       const std::string text = sql::quote_text(name);

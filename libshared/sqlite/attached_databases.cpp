@@ -121,7 +121,8 @@ Result<void> show_tables(Connection& connection, ShownTables& tables, const sql:
     };
     Result<void> shown;
     const bool is_own = name.starts_with(std::string{own_table_mark} + "sqlite_");
-    const std::string source = is_own ? sql::quote_name(name.substr(own_table_mark.size())) : "main." + sql::quote_name(name);
+    const std::string own = is_own ? name.substr(own_table_mark.size()) : name;
+    const std::string source = (is_own && own != "sqlite_sequence" ? "" : "main.") + sql::quote_name(own);
     const auto is_there = [&](const sql::Schema& in) {
       return is_own || in.find_table(name) != nullptr || in.find_object(name) != nullptr;
     };

@@ -15,14 +15,15 @@ void drop_index_hint(const ParsedStatement& s, size_t token, const Schema& schem
 
 }  // namespace
 
-void replace_names(const ParsedStatement& s, const Schema& schema, Replacements& changes) {
+void replace_names(const ParsedStatement& s, const Schema& schema, Replacements& changes, bool has_temporary_counters) {
   for (size_t i = 0; i < s.tokens.size(); ++i) {
     if (s.is(i, "INDEXED") && s.is(i + 1, "BY")) drop_index_hint(s, i, schema, changes);
     if (!s.is_name(i) || s.tokens[i].size < std::string_view{"sqlite_master"}.size()) continue;
     const std::string name = s.name(i);
     const bool is_schema = equal_nocase(name, "sqlite_master") || equal_nocase(name, "sqlite_schema");
     if ((!is_schema && !equal_nocase(name, "sqlite_sequence")) || !may_name_object(s, i)) continue;
-    const bool is_temporary = i > 1 && s.symbol(i - 1, ".") && same_name(s.name(i - 2), "temp");
+    const bool is_temporary =
+        i > 1 && s.symbol(i - 1, ".") ? same_name(s.name(i - 2), "temp") : !is_schema && has_temporary_counters;
     if (!is_temporary) changes.rename(i, unquote(is_schema ? internal::schema_table : internal::sequence_table));
   }
 }

@@ -7,7 +7,8 @@
 namespace ddb::sql {
 
 /// sqlite_schema and sqlite_master become "$schema". INDEXED BY goes if its index exists, because read tables choose for themselves.
-void replace_names(const ParsedStatement& s, const Schema& schema, Replacements& changes);
+/// `has_temporary_counters`: there is a temp.sqlite_sequence, which a name without a schema finds first.
+void replace_names(const ParsedStatement& s, const Schema& schema, Replacements& changes, bool has_temporary_counters = false);
 /// "t NOT INDEXED" in a query becomes the read table of t that takes no index, under t's name.
 void replace_not_indexed(const ParsedStatement& s, const Schema& schema, Replacements& changes);
 

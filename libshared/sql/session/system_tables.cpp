@@ -39,8 +39,8 @@ std::string new_numbers(const ParsedStatement& s) {
   const std::string number{s.head.kind == StatementKind::update ? s.cut(new_counter_value(s, head)) : "0"};
   if (number.empty()) return {};
   // The table comes last, so that it is no operand of an outer join.
-  return fmt::format("{0} SELECT {1}.name, CAST({2} AS INTEGER) FROM {3}{4} sqlite_sequence AS {1} {5}{6} {7}", s.cut(head.with),
-                     quote_name(head.alias.empty() ? head.table : head.alias), number, s.cut(head.from),
+  return fmt::format("{0} SELECT {1}.name, CAST({2} AS INTEGER) FROM {3}{4} main.sqlite_sequence AS {1} {5}{6} {7}",
+                     s.cut(head.with), quote_name(head.alias.empty() ? head.table : head.alias), number, s.cut(head.from),
                      head.from.empty() ? "" : ",", head.where.empty() ? "" : "WHERE ", s.cut(head.where),
                      s.cut(head.order_limit));
 }
@@ -58,7 +58,8 @@ std::optional<Executed> SystemTables::change(const ParsedStatement& s) {
   constexpr std::string_view prefix = "sqlite_";
   const std::string& table = s.head.dml.table;
   if (!same_name(std::string_view{table}.substr(0, prefix.size()), prefix)) return std::nullopt;
-  if (same_name(s.head.dml.schema, "temp") && same_name(table, "sqlite_sequence")) return std::nullopt;  // SQLite keeps that one
+  if (same_name(table, "sqlite_sequence") && work_.temporary().owns(s.head.dml.schema, table))
+    return std::nullopt;  // SQLite keeps that one
   if (auto may = privileges_.check_superuser("a change of SQLite's own tables"); !may) return std::unexpected(may.error());
   if (same_name(table, "sqlite_sequence")) return change_sequences(s);
   if (is_statistics_table(table)) return result_of(s);  // the planner has statistics of its own

@@ -538,6 +538,19 @@ TEST_CASE("sqlite_sequence as dumps write it") {
   CHECK(run(*session, "SELECT seq FROM sqlite_sequence") == "50\n");
 }
 
+TEST_CASE("sqlite_sequence without a schema is that of the temporary tables, if they have one") {
+  Database database;
+  const auto session = database.session();
+  CHECK(script(*session, "CREATE TABLE t(a INTEGER PRIMARY KEY AUTOINCREMENT); INSERT INTO t VALUES(7); DELETE FROM t;"
+                         "CREATE TEMP TABLE own(a INTEGER PRIMARY KEY AUTOINCREMENT); INSERT INTO own VALUES(3);") == "");
+  CHECK(run(*session, "SELECT sqlite_sequence.name, seq FROM sqlite_sequence") == "own|3\n");
+  CHECK(run(*session, "DELETE FROM sqlite_sequence") == "");
+  CHECK(run(*session, "SELECT count(*) FROM temp.sqlite_sequence") == "0\n");
+  CHECK(run(*session, "SELECT name, seq FROM main.sqlite_sequence") == "t|7\n");
+  CHECK(run(*session, "UPDATE main.sqlite_sequence SET seq = seq + 10") == "");
+  CHECK(run(*session, "INSERT INTO t DEFAULT VALUES RETURNING a") == "18\n");
+}
+
 TEST_CASE("sqlite_sequence shows what AUTOINCREMENT has given, and sets what comes next") {
   Database database;
   const auto session = database.session();
