@@ -40,6 +40,7 @@ constexpr std::array<LeniencyRow, leniency_count> leniency_rows{{
     {Leniency::inexact_name, "inexact_name",
      "A name finds an object whose name differs in case, or one in public although search_path lacks public."},
     {Leniency::column_case, "column_case", "A name finds a column whose name differs in case."},
+    {Leniency::keyword_column, "keyword_column", "The keywords user, current_date and their like find a column of that name."},
     {Leniency::function_schema, "function_schema",
      "The body of a function finds objects in the schema of that function, whatever search_path says."},
     {Leniency::empty_search_path, "empty_search_path", "With an empty search_path, objects are created in public."},

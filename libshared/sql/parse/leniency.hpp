@@ -39,6 +39,7 @@ enum class Leniency : uint8_t {
   // Names
   inexact_name,
   column_case,
+  keyword_column,
   function_schema,
   empty_search_path,
   long_name,

@@ -1,5 +1,7 @@
 #include "pg/query/bind/session_values.hpp"
 
+#include <fmt/format.h>
+
 #include <string>
 #include <utility>
 
@@ -36,15 +38,22 @@ bool is_keyword_beside_namesake(const Node& keyword, const Node& other, Scope& s
 
 Value bind_session_value(Binder& binder, const Node& node, Scope& scope) {
   const std::string word = result_name(node);
+  const Context& context = binder.context;
   // SQLite lets a column have such a name without quotes. In a policy the column would then decide who the user is.
-  const bool is_policy = !binder.context.alias_prefix.empty();
-  if (auto column = is_policy && word != "user" ? std::nullopt : scope.column("", word, node.offset())) {
-    if (is_policy)
-      stop(SqlState::ambiguous_column, "user is ambiguous in a policy: write \"user\" for the column, or current_user",
-           node.offset());
-    return *std::move(column);
-  }
-  return keyword_value(binder, node);
+  const bool is_policy = !context.alias_prefix.empty();
+  const bool is_strict = !context.within_view && context.strictness.forbids(sql::Leniency::keyword_column);
+  // A definition is read again without ddb.strict when what it uses is renamed, and the keyword would then find the column.
+  const bool may_find = is_policy ? word == "user" : !is_strict || context.view || context.is_stored();
+  auto column = may_find ? scope.column("", word, node.offset()) : std::nullopt;
+  if (!column) return keyword_value(binder, node);
+  if (is_policy)
+    stop(SqlState::ambiguous_column, "user is ambiguous in a policy: write \"user\" for the column, or current_user",
+         node.offset());
+  if (!context.within_view && !context.strictness.allows(sql::Leniency::keyword_column))
+    stop(SqlState::ambiguous_column,
+         fmt::format("{0} is ambiguous in a definition: write \"{0}\" for the column, or another word for the keyword", word),
+         node.offset());
+  return *std::move(column);
 }
 
 std::optional<Value> bind_keyword_beside_namesake(Binder& binder, const Node& node, Scope& scope) {

@@ -59,7 +59,7 @@ Select StatementBinder::query(const Node& node, Scope* outer) {
 
 Value StatementBinder::view_expression(const Node& node, Scope& scope, size_t size) {
   Context own = context;
-  own.path = {}, own.parameters = {}, own.variables = nullptr, own.resolutions = nullptr;
+  own.path = {}, own.parameters = {}, own.variables = nullptr, own.resolutions = nullptr, own.within_view = true;
   StatementBinder inner{own, size, true};
   inner.aliases = aliases, inner.common_ids = common_ids;
   Value value = inner.expression(node, scope);
