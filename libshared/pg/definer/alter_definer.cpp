@@ -18,6 +18,7 @@
 #include "pg/parse/scan.hpp"
 #include "pg/type/defaults.hpp"
 #include "pg/type/namespaces.hpp"
+#include "pg/type/system_relations.hpp"
 #include "sql/change/add_primary_key.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/parse/head.hpp"
@@ -117,7 +118,9 @@ std::string AlterDefiner::alter(const AlterCommand& command, bool alone) {
   const bool followed = command.actions.size() == 1 && command.actions[0].renamed.empty() &&
                         !command.actions[0].renamed_to.empty() && !relation_number(*schema(), command.table) &&
                         relation_number(*schema(), command.actions[0].renamed_to) &&
-                        schema()->relation_id(command.actions[0].renamed_to) == 0;
+                        schema()->relation_id(command.actions[0].renamed_to) == 0 &&
+                        schema()->find_index(command.actions[0].renamed_to) == nullptr &&
+                        find_system_relation(command.actions[0].renamed_to) == nullptr;
   if (followed) return "ALTER TABLE";
   const bool own = is_own(alone);
   // What to run is decided by the schema, so that has to be the one after the wait.
