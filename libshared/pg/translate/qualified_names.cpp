@@ -164,7 +164,9 @@ std::string shown_to(std::string_view definition, const sql::Schema& schema, con
       static constexpr std::array<std::string_view, 5> of_pgcrypto{"crypt", "digest", "gen_random_bytes", "gen_salt", "hmac"};
       const bool is_users =
           queries::signatures_of(one.name).empty() && !routines_named(one.node["funcname"], schema, std::nullopt).empty();
-      if ((is_users || std::ranges::count(of_pgcrypto, one.name) > 0) && one.space.empty() && !has_public)
+      const bool is_constructor =
+          queries::signatures_of(one.name).empty() && schema.find_type(one.name) != nullptr;  // of a range
+      if ((is_users || is_constructor || std::ranges::count(of_pgcrypto, one.name) > 0) && one.space.empty() && !has_public)
         editor.qualify(one.node, "public");
     } else if (one.kind == Mention::Of::collation) {
       if (one.space.empty() && !has_public && find_created_collation(schema, {}, "", one.name) != nullptr)
