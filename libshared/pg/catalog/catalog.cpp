@@ -26,6 +26,7 @@
 #include "pg/type/system_relations.hpp"
 #include "sql/access/hidden_objects.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/possible_names.hpp"
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -114,6 +115,7 @@ void take_exclusion(IndexView& index, const sql::Exclusion& exclusion) {
 
 /// range_of('tsrange', a, b, '[)') is tsrange(a, b, '[)').
 void show_constructor(std::string& expression) {
+  if (!sql::may_name(expression, "range_of")) return;
   const sql::ParsedStatement s = sql::parse_statement(expression);
   if (s.is(0, "range_of") && s.symbol(3, ",")) expression = s.name(2) + "(" + std::string{s.cut({4, s.tokens.size()})};
 }

@@ -17,6 +17,7 @@
 #include "pg/type/pseudo_types.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
+#include "sql/tree/stored_texts.hpp"
 
 namespace ddb::pg {
 
@@ -252,10 +253,27 @@ struct KnownTrigger {
   TriggerCommand said;
 };
 /// Each once, whatever triggers SQL here has for its events.
+/// A client in SQLite's dialect renames a column of UPDATE OF only in the head of the stored trigger for that event.
+std::optional<TriggerCommand> shown_command(const Schema& schema, const sql::Trigger& trigger) {
+  auto said = trigger_command(trigger);
+  if (!said || said->columns.empty()) return said;
+  for (const sql::Trigger* const one : schema.triggers_of(trigger.table)) {
+    const auto other = descriptor_of(*one).event == "UPDATE" ? trigger_command(*one) : std::nullopt;
+    if (!other || other->name != said->name) continue;
+    std::vector<std::string> present = sql::parse_trigger(*sql::parsed_once(schema, one->sql)).columns;
+    if (std::ranges::equal(present, said->columns, sql::same_name) || present.size() != said->columns.size()) break;
+    said->columns = std::move(present);
+    for (std::string& event : said->events)
+      if (event.starts_with("UPDATE"))
+        event = fmt::format("UPDATE OF {}", fmt::join(said->columns | std::views::transform(shown_identifier), ", "));
+  }
+  return said;
+}
+
 std::vector<KnownTrigger> known_triggers(const Schema& schema) {
   std::vector<KnownTrigger> out;
   for (const auto& [id, trigger] : schema.triggers) {
-    const auto said = trigger_command(trigger);
+    const auto said = shown_command(schema, trigger);
     const auto same = [&](const KnownTrigger& one) { return one.said.name == said->name && one.stored->table == trigger.table; };
     if (said && std::ranges::none_of(out, same)) out.push_back({&trigger, *said});
   }
@@ -322,7 +340,7 @@ std::optional<Routine> find_routine(const Schema& schema, int64_t oid) {
 
 std::string trigger_text_of(const Schema& schema, int64_t oid, Parentheses parentheses, bool searches_public) {
   const auto found = std::ranges::find_if(schema.triggers, [&](const auto& entry) { return oid_of(entry.first) == oid; });
-  const auto said = found == schema.triggers.end() ? std::nullopt : trigger_command(found->second);
+  const auto said = found == schema.triggers.end() ? std::nullopt : shown_command(schema, found->second);
   if (!said) return {};
   const std::string events = fmt::format("{}", fmt::join(said->events, " OR "));
   const bool bare = parentheses != Parentheses::all && found->second.identity.schema == "public";

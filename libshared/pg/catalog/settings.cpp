@@ -7,6 +7,7 @@
 #include <charconv>
 #include <cmath>
 #include <cstdlib>
+#include <unordered_map>
 #include <utility>
 
 #include "base/text.hpp"
@@ -128,8 +129,13 @@ const std::map<std::string, BuiltInSetting, std::less<>>& built_in_settings() {
 }
 
 const BuiltInSetting* find_built_in_setting(std::string_view key) {
-  const auto found = built_in_settings().find(key);
-  return found == built_in_settings().end() ? nullptr : &found->second;
+  static const auto by_name = [] {  // each new statement asks for several
+    std::unordered_map<std::string_view, const BuiltInSetting*> out;
+    for (const auto& [name, setting] : built_in_settings()) out.emplace(name, &setting);
+    return out;
+  }();
+  const auto found = by_name.find(key);
+  return found == by_name.end() ? nullptr : found->second;
 }
 
 // In the order of the enumerations of Styles.

@@ -116,11 +116,19 @@ class ExactNames {
 
   bool may_be_missing() const { return bool{root_.peek("missing_ok")}; }
 
+  /// The usual case, which needs no other check: public is the only schema, and has a table of just this name. Otherwise nullptr.
+  const sql::Table* exact_table(const Node& relation) const {
+    const std::string_view name = relation.peek("relname").text();
+    const sql::Table* const table = !reading_.path && schema_in(relation).empty() ? reading_.schema.find_table(name) : nullptr;
+    return table != nullptr && table->name == name && table->identity.place() == Place{"public", name} ? table : nullptr;
+  }
+
   void check_relation(const Node& relation) const {
     const std::string_view space = schema_in(relation), name = relation.peek("relname").text();
     if (space.empty() &&
         (std::ranges::count(own_names_, name) > 0 || (reading_.variables != nullptr && reading_.variables->table(name))))
       return;
+    if (exact_table(relation) != nullptr) return;
     require(sql::Right::usage, space.empty() ? searched_schema(name) : space);
     const sql::SchemaObject* const hidden = define::hidden_object_named(space, name, reading_);
     const auto check = [&] { define::skips_relation(space, name, may_be_missing(), reading_); };
@@ -142,13 +150,19 @@ class ExactNames {
 
   void check_assigned(const Node& change) const {
     const Node& relation = change.peek("relation");
+    const Node& targets = change.peek(change.is("InsertStmt") ? "cols" : "targetList");
+    const sql::Table* const exact = exact_table(relation);
+    const auto is_exact = [&](const Node& target) {
+      return std::ranges::contains(exact->columns, target.peek("name").text(), &sql::Column::name);
+    };
+    if (exact != nullptr && std::ranges::all_of(targets, is_exact)) return;
     const NameResolver names{reading_.schema, reading_.path};
     const std::string stored = names.relation(schema_in(relation), relation.peek("relname").text());
     std::vector<std::string> columns;
     if (const sql::Table* const table = reading_.schema.find_table(stored))
       std::ranges::transform(table->columns, std::back_inserter(columns), &sql::Column::name);
     else if (const sql::View* const view = reading_.schema.find_view(stored)) columns = sql::query_of(*view).column_names();
-    for (const Node& target : change.peek(change.is("InsertStmt") ? "cols" : "targetList")) {
+    for (const Node& target : targets) {
       const std::string_view name = target.peek("name").text();
       if (is_named(columns, name) && std::ranges::count(columns, name) == 0 && !allows(sql::Leniency::column_case))
         define::stop("42703", fmt::format("column \"{}\" of relation \"{}\" does not exist", name, stored), target.offset());

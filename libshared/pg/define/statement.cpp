@@ -8,9 +8,8 @@ namespace ddb::pg {
 
 namespace {
 
-queries::Written::Head parsed_head(std::string_view sql) {
-  const sql::Head head = sql::parse_statement(sql).head;
-  return {head.kind, head.dml.table, !head.dml.upsert.empty()};
+queries::Written::Head head_of(const sql::ParsedStatement& s) {
+  return {s.head.kind, s.head.dml.table, !s.head.dml.upsert.empty()};
 }
 
 }  // namespace
@@ -19,7 +18,7 @@ Statement::Statement(std::string_view source, sql::StatementPtr parsed, queries:
     : text{source},
       written{std::move(made)},
       command{std::move(what)},
-      head{written.head ? *written.head : parsed_head(sql())},
+      head{written.head ? *written.head : head_of(sql::parse_statement(sql()))},
       kind{head.kind},
       table_functions{parsed ? TableFunctions::called_by(*parsed) : TableFunctions::called_by(sql())},
       parsed_{std::move(parsed)} {}
@@ -34,8 +33,20 @@ std::shared_ptr<Statement> Statement::of_sql(std::string_view sql, std::vector<N
   return of(sql, {.sql = std::string{sql}, .columns = std::move(columns)});
 }
 
+std::shared_ptr<Statement> Statement::of_step(const sql::StatementPtr& step, sql::StatementEffects effects,
+                                              env::LockMode lock_mode) {
+  return of(step->text,
+            {.sql = std::string{step->text}, .parsed = step, .head = head_of(*step), .effects = effects, .lock_mode = lock_mode});
+}
+
 std::shared_ptr<Statement> Statement::of_command(std::string_view text, Command command) {
   return std::shared_ptr<Statement>{new Statement{text, nullptr, {.sql = std::string{text}}, std::move(command)}};
+}
+
+void Statement::drop_trees() const {
+  parsed_ = nullptr;
+  written.rest.drop_tree();
+  for (const queries::PrintedPart& part : written.parts) part.body.drop_tree();
 }
 
 SqlResult<void> Statement::may_lock(sql::Session& session) const {

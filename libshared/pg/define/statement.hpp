@@ -38,6 +38,9 @@ struct Statement {
   static std::shared_ptr<Statement> of(std::string_view text, queries::Written written);
   /// Of a text in SQLite's words.
   static std::shared_ptr<Statement> of_sql(std::string_view sql, std::vector<NamedKind> columns = {});
+  /// Of one of the steps that another statement runs as.
+  static std::shared_ptr<Statement> of_step(const sql::StatementPtr& step, sql::StatementEffects effects = {},
+                                            env::LockMode lock_mode = env::LockMode::none);
   /// Of a client's text that a backend carries out.
   static std::shared_ptr<Statement> of_command(std::string_view text, Command command);
   Statement(const Statement&) = delete;
@@ -74,11 +77,14 @@ struct Statement {
   bool has_modifying_ctes() const { return !written.modifying_ctes.empty(); }
   /// It runs as several statements of the SQL session.
   bool has_steps() const { return has_modifying_ctes() || written.merge || written.calls; }
-  /// sql() with its tree, which is parsed again if it has been taken.
+  /// Returns sql() with its tree. The parser makes that anew if the statement no longer has it.
   sql::StatementPtr parsed() const { return parsed_ ? parsed_ : sql::parse_owned(sql()); }
-  /// The same, for the first to have it planned. A tree takes twenty times the memory of its text, so it is not kept.
-  /// nullptr: there is none, or no longer.
+  /// Returns the tree that the printer has made; nullptr: there is none, or no longer.
+  const sql::StatementPtr& kept_parsed() const { return parsed_; }
+  /// Hands the tree of sql() to the last one who needs it, because it takes twenty times the memory of its text.
   sql::StatementPtr take_parsed() const { return std::move(parsed_); }
+  /// Frees the trees of sql() and of the parts of its WITH.
+  void drop_trees() const;
   /// An error whose place is one in sql() gets that of the same word in the text.
   SqlError placed(SqlError error) const;
 

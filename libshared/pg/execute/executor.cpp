@@ -142,16 +142,15 @@ Tag Executor::run_steps(const Statement& statement, std::span<const sql::Paramet
   const RunStep run = [&](const Statement& step, std::span<const sql::Parameter> given, Receiver& to, sql::NextPart next) {
     return define::unplaced(execute_sql(step, given, to, {.next_part = next, .view_paths = written.view_paths}));
   };
-  const auto taken_by = [&](const std::string& sql) {
-    return parameters.first(std::min(sql::parameter_names(sql::parse_statement(sql)).size(), parameters.size()));
+  const auto taken_by = [&](const sql::StatementPtr& step) {
+    return parameters.first(std::min(sql::parameter_names(*step).size(), parameters.size()));
   };
-  const auto step_of = [&](const std::string& sql) {
-    return Statement::of(sql,
-                         {.sql = sql, .effects = {.locks_rows = written.effects.locks_rows}, .lock_mode = written.lock_mode});
+  const auto step_of = [&](const sql::StatementPtr& step) {
+    return Statement::of_step(step, {.locks_rows = written.effects.locks_rows}, written.lock_mode);
   };
-  const auto run_part = [&](const std::string& sql, sql::NextPart next) -> SqlResult<ChangedRows> {
+  const auto run_part = [&](const sql::StatementPtr& part, sql::NextPart next) -> SqlResult<ChangedRows> {
     ReturnedRows returned;
-    const auto done = run(*step_of(sql), taken_by(sql), returned, next);
+    const auto done = run(*step_of(part), taken_by(part), returned, next);
     if (!done) return std::unexpected(done.error());
     returned.kept.changes = done->changes;
     return std::move(returned.kept);
@@ -159,7 +158,7 @@ Tag Executor::run_steps(const Statement& statement, std::span<const sql::Paramet
   const auto once = [&] {
     if (written.calls) return fmt::format("SELECT {}", run_row_calls(written, parameters, rows, run));
     const auto schema = connection_->is_running() ? schemas_.present() : schemas_.with_temporaries();
-    const std::string rest = statement.has_modifying_ctes() ? must(after_changes(written, *schema, run_part)) : written.sql;
+    const auto rest = statement.has_modifying_ctes() ? must(after_changes(written, *schema, run_part)) : statement.parsed();
     if (written.merge)
       return fmt::format("MERGE {}", merges_.run(written, rest, taken_by(rest), state_.settings.isolation(), run));
     return tag_of(must(run(*step_of(rest), taken_by(rest), rows, sql::NextPart::none)));
@@ -171,7 +170,8 @@ Tag Executor::run_steps(const Statement& statement, std::span<const sql::Paramet
 SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement, std::span<const sql::Parameter> parameters,
                                                       Receiver& rows, sql::StatementOptions options) {
   if (statement.written.view_paths) options.view_paths = statement.written.view_paths;
-  if (const auto ordered = parameters.size() > 100 ? ParametersInOrder::of(statement.sql()) : std::nullopt;
+  const bool may_reorder = parameters.size() > 100 && !statement.written.parameters_ascend;
+  if (const auto ordered = may_reorder ? ParametersInOrder::of(statement.sql()) : std::nullopt;
       ordered && std::ranges::max(ordered->numbers) <= parameters.size()) {
     std::vector<sql::Parameter> values;
     for (const size_t number : ordered->numbers) values.push_back(parameters[number - 1]);
@@ -198,7 +198,8 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
   transaction_.note_statement();
   const sql::StatementPtr parsed = statement.take_parsed();
   auto result = [&]() -> SqlResult<sql::StatementResult> {
-    if (changes) return execute_change(statement.sql(), parameters, rows, options, statement.head.upserts, parsed.get());
+    if (changes && planner_.needs_checks(statement))
+      return execute_change(statement.sql(), parameters, rows, options, statement.head.upserts, parsed.get());
     const bool may_pause = statement.kind == StatementKind::select && !statement.locks();
     if (const auto owned = may_pause ? rows.weak_from_this().lock() : nullptr) {
       if (!connection_->in_transaction()) owned->take_all();  // a portal ends with its transaction

@@ -156,10 +156,10 @@ class MergeRun {
       for (const auto& row : batch) add_packed_row(packed.bytes, row);
       parameters.push_back({.name = {}, .value = std::move(packed)});
     }
-    const std::string& text = batch.size() == 1 ? step.one : step.many;
-    std::shared_ptr<Statement>& statement = statements_[&text];
+    const sql::StatementPtr& form = batch.size() == 1 ? step.one : step.many;
+    std::shared_ptr<Statement>& statement = statements_[form.get()];
     const env::LockMode mode = &step == &plan_.check ? env::LockMode::no_key_update : env::LockMode::none;
-    if (statement == nullptr) statement = Statement::of(text, {.sql = text, .lock_mode = mode});
+    if (statement == nullptr) statement = Statement::of_step(form, {}, mode);
     return must(run_(*statement, parameters, to, next)).changes;
   }
 
@@ -167,21 +167,21 @@ class MergeRun {
   const MergePlan& plan_;
   const RunStep& run_;
   MergedRows rows_{plan_};
-  std::map<const std::string*, std::shared_ptr<Statement>> statements_;  // by their texts in the plan
+  std::map<const sql::ParsedStatement*, std::shared_ptr<Statement>> statements_;  // by their trees in the plan
 };
 
 }  // namespace
 
-int64_t MergeRunner::run(const queries::Written& statement, const std::string& query, std::span<const sql::Parameter> parameters,
-                         env::Isolation isolation, const RunStep& run_step) {
+int64_t MergeRunner::run(const queries::Written& statement, const sql::StatementPtr& query,
+                         std::span<const sql::Parameter> parameters, env::Isolation isolation, const RunStep& run_step) {
   const auto identity = [&] {
-    std::vector<codec::Value> out{query};
+    std::vector<codec::Value> out{std::string{query->text}};
     for (const sql::Parameter& one : parameters) out.push_back(one.value);
     return out;
   };
   MergeRun merge{statement, run_step};
   if (!contended_.empty() && loser_ == identity()) (void)merge.lock(std::exchange(contended_, {}));
-  merge.choose(*Statement::of(query, {.sql = query, .effects = statement.effects, .lock_mode = statement.lock_mode}), parameters,
+  merge.choose(*Statement::of_step(query, statement.effects, statement.lock_mode), parameters,
                isolation == env::Isolation::read_committed && !statement.merge->is_temporary);
   auto changes = define::caught([&] { return merge.change(); });
   if (!changes && changes.error().sqlstate == "40001") loser_ = identity(), contended_ = merge.take_matched();

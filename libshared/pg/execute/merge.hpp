@@ -15,7 +15,7 @@ class MergeRunner {
  public:
   /// `query`: the statement's SQL, behind the parts of its WITH that have run. Returns the number of changed rows.
   /// Throws a Refusal; 21000: two rows of the source would change the same row.
-  int64_t run(const queries::Written& statement, const std::string& query, std::span<const sql::Parameter> parameters,
+  int64_t run(const queries::Written& statement, const sql::StatementPtr& query, std::span<const sql::Parameter> parameters,
               env::Isolation isolation, const RunStep& run_step);
 
  private:

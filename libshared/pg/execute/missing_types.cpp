@@ -132,9 +132,9 @@ SqlResult<void> check_types_used_by(std::string_view statement, const queries::W
                                     const IsDroppedTable& is_dropped) {
   const auto missing = schema.derived<MissingTypes>();
   // SQLite's grammar reads a WITH that changes rows only in parts.
-  const MissingTypes::Loss* loss = missing->used_by(written.parts.empty() ? written.sql : written.rest, is_dropped);
+  const MissingTypes::Loss* loss = missing->used_by(written.parts.empty() ? written.sql : written.rest.text(), is_dropped);
   for (const queries::PrintedPart& part : written.parts)
-    if (loss == nullptr) loss = missing->used_by(part.body, is_dropped);
+    if (loss == nullptr) loss = missing->used_by(part.body.text(), is_dropped);
   return loss != nullptr && loss->can_be_listed && only_lists_columns(statement) ? SqlResult<void>{} : refusal_for_loss(loss);
 }
 

@@ -36,35 +36,36 @@ class ChangedRelation {
   bool is_none_;
 };
 
-std::string all_rows_of(const queries::WithPart& part) {
+sql::StatementPtr all_rows_of(const queries::WithPart& part) {
   queries::Select query = queries::select_of({queries::star_value()});
   query.from.push_back({.shape = queries::From::Shape::common, .name = part.id});
-  return print(query).sql;
+  return print_statement(query);
 }
 
 }  // namespace
 
-SqlResult<std::string> after_changes(const queries::Written& statement, const sql::Schema& schema, const RunPart& run) {
+SqlResult<sql::StatementPtr> after_changes(const queries::Written& statement, const sql::Schema& schema, const RunPart& run) {
   std::vector<ChangedRelation> targets;
   for (const queries::WithPart& part : statement.modifying_ctes) targets.emplace_back(schema, part.changed);
   targets.emplace_back(schema, statement.head->changed);
-  std::vector<queries::PrintedPart> texts = statement.parts;
-  for (size_t i = 0; i < texts.size(); ++i) {
+  std::vector<queries::PrintedPart> parts = statement.parts;
+  for (size_t i = 0; i < parts.size(); ++i) {
     const queries::WithPart& part = statement.modifying_ctes[i];
     if (!part.runs_first) continue;
     const auto later = std::span{targets}.subspan(i + 1);
-    const auto rows = run(part.changed.empty() ? print_behind(std::span{texts}.first(i + 1), all_rows_of(part))
-                                               : print_behind(std::span{texts}.first(i), texts[i].body),
-                          std::ranges::any_of(later, &ChangedRelation::is_stored) ? sql::NextPart::change : sql::NextPart::query);
+    auto rows = run(part.changed.empty() ? print_behind(std::span{parts}.first(i + 1), all_rows_of(part))
+                                         : print_behind(std::span{parts}.first(i), parts[i].body.parsed()),
+                    std::ranges::any_of(later, &ChangedRelation::is_stored) ? sql::NextPart::change : sql::NextPart::query);
     if (!rows) return std::unexpected(rows.error());
     const bool is_hidden = targets[i].has_versions() && std::ranges::all_of(later, &ChangedRelation::lets_part_read_snapshot);
     // SQLite does not count the rows of a view.
     if (part.is_read_later && !is_hidden && (rows->changes > 0 || targets[i].is_view()))
       return refuse("0A000", "reading " + part.changed + " beside a part of WITH that changes it is not supported",
                     "read it in a part before that one");
-    texts[i].body = queries::print_rows(rows->rows, rows->columns.size());
+    parts[i].body = {}, parts[i].rows = std::move(rows->rows), parts[i].columns = rows->columns.size();
   }
-  return print_behind(texts, statement.rest);
+  const sql::StatementPtr rest = print_behind(parts, statement.rest.parsed());
+  return statement.as_of.empty() ? rest : sql::parse_owned(std::string{rest->text} + statement.as_of);
 }
 
 }  // namespace ddb::pg

@@ -2,17 +2,16 @@
 #pragma once
 
 #include <functional>
-#include <string>
 
 #include "pg/execute/receiver.hpp"
 #include "sql/write/with_parts.hpp"
 
 namespace ddb::pg {
 
-using RunPart = std::function<SqlResult<ChangedRows>(const std::string& sql, sql::NextPart next)>;
+using RunPart = std::function<SqlResult<ChangedRows>(const sql::StatementPtr& part, sql::NextPart next)>;
 
 /// Passes these parts to `run`, in order, and returns the remaining statement with their rows as literals. `schema` has the temporary objects.
 /// 0A000: a later part reads changed rows that the statement's snapshot cannot hide (sql/read/statement_snapshot.hpp).
-SqlResult<std::string> after_changes(const queries::Written& statement, const sql::Schema& schema, const RunPart& run);
+SqlResult<sql::StatementPtr> after_changes(const queries::Written& statement, const sql::Schema& schema, const RunPart& run);
 
 }  // namespace ddb::pg

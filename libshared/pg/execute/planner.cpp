@@ -4,6 +4,7 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/checked_change.hpp"
+#include "pg/define/partition.hpp"
 #include "pg/execute/dump_load.hpp"
 #include "pg/execute/modifying_ctes.hpp"
 #include "pg/execute/read_statement.hpp"
@@ -14,6 +15,7 @@
 #include "pg/parse/parameters.hpp"
 #include "pg/parse/scan.hpp"
 #include "sql/bind/effects.hpp"
+#include "sql/parse/possible_names.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/rewrite/rewriter.hpp"
@@ -104,7 +106,7 @@ SqlResult<void> Planner::look_for(std::string_view text) {
   if (!connection_.is_open() || transaction_.has_failed()) return {};
   if (!transaction_.is_open() && !connection_->is_running()) (void)connection_.follow_settings();
   if (const auto known = connection_->look_for(text); !known) return std::unexpected(sql::to_sql_error(known.error()));
-  return follow_renames(text);
+  return schemas_.may_have_lagging_views() ? follow_renames(text) : SqlResult<void>{};
 }
 
 SqlResult<void> Planner::follow_renames(std::string_view text) {
@@ -138,7 +140,8 @@ SqlResult<std::shared_ptr<Statement>> Planner::read_again(const Statement& state
 
 /// The present one, or that of the text's AS OF SYSTEM TIME.
 std::shared_ptr<const sql::Schema> Planner::schema_for(std::string_view text) {
-  if (!connection_.is_open() && !transaction_.has_failed() && sql::find_as_of(sql::parse_statement(text)))
+  if (!connection_.is_open() && !transaction_.has_failed() && sql::may_name(text, "system") &&
+      sql::find_as_of(sql::parse_statement(text)))
     (void)transaction_.ready_session();  // which knows dropped tables
   auto schema = schemas_.with_temporaries();
   if (auto past = connection_.is_open() && !transaction_.has_failed() ? schemas_.past(text) : nullptr) schema = std::move(past);
@@ -233,10 +236,13 @@ SqlResult<void> Planner::describe(Statement& statement) {
   if (!has_plan || !statement.is_sql()) return {};
   if (auto readied = transaction_.ready_session(); !readied) return readied;
   if (auto added = add_functions_for(statement); !added) return added;
+  // MERGE and checked changes need the tree again when they run.
+  const bool keeps_tree = statement.written.merge || (changes_rows(statement) && needs_checks(statement));
+  sql::StatementPtr parsed = keeps_tree ? statement.kept_parsed() : statement.take_parsed();
   std::string sql = statement.sql();
   if (statement.has_modifying_ctes()) {
-    const auto describe_part = [&](const std::string& part, sql::NextPart) -> SqlResult<ChangedRows> {
-      auto described = describe_sql(part, statement.written.view_paths.get());
+    const auto describe_part = [&](const sql::StatementPtr& part, sql::NextPart) -> SqlResult<ChangedRows> {
+      auto described = describe_sql(std::string{part->text}, statement.written.view_paths.get(), part.get());
       if (!described) return std::unexpected(described.error());
       ChangedRows none;
       for (const auto& column : described->columns) none.columns.push_back(column.name);
@@ -244,19 +250,20 @@ SqlResult<void> Planner::describe(Statement& statement) {
     };
     auto rest = after_changes(statement.written, *schemas_.with_temporaries(), describe_part);
     if (!rest) return std::unexpected(rest.error());
-    sql = *std::move(rest);
+    parsed = *std::move(rest), sql = parsed->text;
   }
-  if (auto ordered = ParametersInOrder::of(sql)) sql = std::move(ordered->sql);
-  const sql::StatementPtr parsed = statement.take_parsed();
-  auto description = describe_sql(sql, statement.written.view_paths.get(), sql == statement.sql() ? parsed.get() : nullptr);
+  const bool may_reorder = statement.has_modifying_ctes() || !statement.written.parameters_ascend;
+  if (auto ordered = may_reorder ? ParametersInOrder::of(sql) : std::nullopt) sql = std::move(ordered->sql), parsed = nullptr;
+  auto description = describe_sql(sql, statement.written.view_paths.get(), parsed.get());
   if (!description) return std::unexpected(statement.placed(description.error()));
   statement.columns = std::move(description->columns);
   if (is_silent_call(statement) || statement.written.merge) statement.columns->clear();
   statement.described.reset();
   if (statement.written.shows_plan) statement.columns = std::vector{sql::ColumnInfo{"QUERY PLAN", "text"}};
   // Parts of WITH that change rows were left out, with their parameters, or these have other numbers.
-  statement.parameter_types.resize(sql == statement.sql() ? description->parameters.size()
-                                                          : sql::parameter_names(sql::parse_statement(statement.sql())).size());
+  statement.parameter_types.resize(sql == statement.sql()           ? description->parameters.size()
+                                   : statement.has_modifying_ctes() ? statement.written.parameter_count
+                                                                    : sql::parameter_names(*statement.parsed()).size());
   // The translation drops what it does not need, such as an argument that a function ignores.
   const auto& typed = statement.written.parameters;
   const size_t used = statement.parameter_types.size();
@@ -367,6 +374,12 @@ SqlResult<void> Planner::check_sources(const Statement& statement) {
   // The role may read one that is hidden from it, through a view.
   if (!materialized_ && !strictness.forbids(sql::Leniency::unpopulated_view)) return {};
   return check_populated(statement.sql(), *connection_->present_schema(), strictness);
+}
+
+bool Planner::needs_checks(const Statement& change) {
+  if (change.head.upserts) return true;
+  const auto schema = schemas_.with_temporaries();
+  return schemas_.has_partitions() && Partition::find(*schema, change.head.changed).has_value();
 }
 
 std::optional<CheckedChange> Planner::with_checks(const std::string& sql, const sql::ParsedStatement* parsed, bool may_upsert,

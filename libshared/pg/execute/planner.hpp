@@ -60,6 +60,8 @@ class Planner {
   SqlResult<void> check_target(const Statement& change) const;
   /// Likewise. 55000, under ddb.strict: the statement reads a materialized view that has not been populated.
   SqlResult<void> check_sources(const Statement& statement);
+  /// False if with_checks() would leave the change as it is. Does not parse the statement.
+  bool needs_checks(const Statement& change);
   /// A change with the checks of define/checked_change.hpp; nullopt: it needs none.
   std::optional<CheckedChange> with_checks(const std::string& sql, const sql::ParsedStatement* parsed, bool may_upsert,
                                            const sql::ViewPaths* paths);

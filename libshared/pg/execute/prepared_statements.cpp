@@ -34,6 +34,8 @@ std::vector<Prepared> PreparedStatements::list() const {
 SqlResult<void> PreparedStatements::keep(const std::string& name, std::shared_ptr<Statement> statement) {
   if (bytes_ + statement->text.size() > statements_bytes_max)
     return refuse("53000", "the prepared statements of this connection take more than 64 MB", "close some");
+  constexpr size_t bytes_with_trees_max = 8 << 10;  // the limit above counts only texts
+  if (!name.empty() && statement->text.size() > bytes_with_trees_max) statement->drop_trees();
   auto& slot = statements_[name];
   if (slot) bytes_ -= slot->text.size();
   slot = std::move(statement);

@@ -2,6 +2,7 @@
 
 #include "pg/define/refusals.hpp"
 #include "pg/query/tree/table_functions.hpp"
+#include "sql/parse/parameters.hpp"
 #include "sql/row/spill_queue.hpp"
 
 namespace ddb::pg {
@@ -9,12 +10,12 @@ namespace ddb::pg {
 uint64_t run_row_calls(const queries::Written& statement, std::span<const sql::Parameter> parameters, Receiver& rows,
                        const RunStep& run) {
   const queries::CallPlan& plan = *statement.calls;
-  const auto run_with = [&](const queries::CallPlan::Step& step, std::vector<codec::Value> more, Receiver& to) {
+  const auto run_with = [&](const sql::StatementPtr& step, std::vector<codec::Value> more, Receiver& to) {
     std::vector<sql::Parameter> all{parameters.begin(), parameters.end()};
     all.resize(statement.parameter_count);
     for (codec::Value& value : more) all.push_back({.name = {}, .value = std::move(value)});
-    all.resize(step.parameters);
-    return define::must(run(*Statement::of_sql(step.sql), all, to, sql::NextPart::none)).rows;
+    all.resize(sql::parameter_names(*step).size());
+    return define::must(run(*Statement::of_step(step), all, to, sql::NextPart::none)).rows;
   };
   sql::SpillQueue given{MemoryUse::transaction};
   EachRow keep{[&](const std::vector<codec::Value>& row) { return given.push_row(row); }};

@@ -19,12 +19,15 @@ Tag Runner::run(Statement& statement, std::span<const sql::Parameter> parameters
   // What EXECUTE runs comes here by itself.
   const bool is_measured =
       state_.surroundings.statements != nullptr && !std::holds_alternative<ExecuteCommand>(statement.command);
+  // If such a statement succeeds, the executor has ended its transaction.
+  const bool is_query_or_change = statement.is_sql() && !statement.written.may_commit &&
+                                  (statement.kind == sql::StatementKind::select || changes_rows(statement));
   auto tag = timed([&] {
     return is_measured ? measure(statement, parameters, rows, alone)
                        : performer_.perform_for_client(statement, parameters, rows, alone);
   });
   if (!transaction_.is_open()) {
-    transaction_.effects().end_transaction(tag.has_value());
+    if (!tag || !is_query_or_change) transaction_.effects().end_transaction(tag.has_value());
     (void)connection_.isolate();  // a default may have changed, and what comes next may be no SQL of the client's
   }
   if (tag) rows.finish();

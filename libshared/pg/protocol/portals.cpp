@@ -61,7 +61,7 @@ void Portals::erase_undone() {
     const auto& cursor = one.second.cursor;
     return cursor && cursor->declared && cursor->declared->expired();
   };
-  if (std::ranges::any_of(portals_, is_undone)) erase_where(is_undone);  // every statement asks
+  if (has_had_cursor_ && std::ranges::any_of(portals_, is_undone)) erase_where(is_undone);  // every statement asks
 }
 
 void Portals::erase_where(const std::function<bool(const All::value_type&)>& goes) {
@@ -99,6 +99,7 @@ SqlResult<void> Portals::hold_before(const Statement& statement) {
   erase_undone();
   // K13: a function's cursor has outlived its statement, and a replay could not bring it back to its place.
   if (!cursors_->empty() && !connection_->is_running()) connection_->note_effect();
+  if (!has_had_cursor_) return {};
   for (auto& [name, portal] : portals_)
     if (portal.cursor && !portal.started && !leaves_rows(statement))
       if (auto held = hold_rows(portal); !held) return held;
@@ -108,6 +109,7 @@ SqlResult<void> Portals::hold_before(const Statement& statement) {
 Tag Portals::declare(const Statement& declaration, const DeclareCommand& command, std::span<const sql::Parameter> parameters) {
   if (!transaction_.in_block() && !command.hold) return refuse("25P01", "DECLARE CURSOR can only be used in transaction blocks");
   if (portals_.contains(command.cursor)) return refuse("42P03", "cursor \"" + command.cursor + "\" already exists");
+  has_had_cursor_ = true;
   const auto query =
       must(planner_.inner_query(command.query, declaration.text.size() - command.query.size(), declaration.parameter_types));
   must(use_leniencies(*query, parameters, state_.settings, output_));
@@ -186,6 +188,7 @@ Tag Portals::fetch(const FetchCommand& command, Receiver& rows) {
   auto found = find(command.cursor);
   if (!found) return refuse("34000", "cursor \"" + command.cursor + "\" does not exist");
   Portal& portal = **found;
+  has_had_cursor_ = true;
   if (!portal.cursor) portal.cursor = std::make_unique<CursorState>(CursorWindow{false}, portal.statement->text);
   if (!portal.started) must(start_cursor(portal));
   const auto check = [&](const Result<void>& taken) {

@@ -74,6 +74,7 @@ class Portals : private PortalsUses {
 
   routines::Cursors* cursors_ = nullptr;
   All portals_;
+  bool has_had_cursor_ = false;  // by DECLARE or FETCH
   const Portal* running_ = nullptr;
   All::node_type erased_;  // that one
 };

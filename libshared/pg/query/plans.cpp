@@ -93,11 +93,6 @@ Value moved_to(Select& below, const SourceId& id, const Value& value) {
   return column_value(id, {}, value.kind, static_cast<int32_t>(below.targets.size() - 1));
 }
 
-CallPlan::Step printed_step(const Select& select) {
-  Printed printed = print(select);
-  return {std::move(printed.sql), printed.parameters};
-}
-
 }  // namespace
 
 MergePlan plan_merge(Rewriter& rewriter, const Merge& merge) {
@@ -108,7 +103,7 @@ MergePlan plan_merge(Rewriter& rewriter, const Merge& merge) {
     const bool is_listed = !one.change || one.change->verb == Change::Verb::erase;
     const size_t fixed = is_listed ? merge.keys.size() - 1 : 0;
     const Select many = is_listed ? for_listed_rows(one, fixed, id) : for_packed_rows(one, id);
-    return MergePlan::Step{print(rewriter.query(one)).sql, print(rewriter.query(many)).sql, fixed};
+    return MergePlan::Step{print_statement(rewriter.query(one)), print_statement(rewriter.query(many)), fixed};
   };
   MergePlan out{.key_size = merge.keys.size(),
                 .is_temporary = table.id >= sql::temporary_ids,
@@ -161,7 +156,7 @@ std::optional<CallPlan> plan_calls(StatementRewriter& rewriter, const Select& bo
     rewriter.columns[each_id].push_back(column_value(each_id, packed_name(place++), target.value.kind));
   }
   rest.from = {packed_source(each.targets.size(), parameters + 1, each_id)};
-  return CallPlan{printed_step(rows), printed_step(each), printed_step(rewriter.statement(rest, 0))};
+  return CallPlan{print_statement(rows), print_statement(each), print_statement(rewriter.statement(rest, 0))};
 }
 
 }  // namespace ddb::pg::queries

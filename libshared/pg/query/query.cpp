@@ -80,11 +80,12 @@ Written::Head head_of(const Select& statement) {
 void print_into(Written& out, const Select& statement, const Slots& slots, bool is_view) {
   Printed whole = is_view ? print(statement, slots, true) : print_with_tree(statement, slots);
   out.sql = std::move(whole.sql), out.parsed = std::move(whole.statement), out.parameter_count = whole.parameters;
+  out.parameters_ascend = whole.parameters_ascend;
   if (out.modifying_ctes.empty()) return;
   for (size_t i = 0; i < statement.with.size(); ++i) out.parts.push_back(print_part(statement, i, slots));
   Select rest = statement;
   rest.with.clear();
-  out.rest = print(rest, slots).sql;
+  out.rest = sql::PrintedStatement{print_statement(rest, slots)};
 }
 
 /// A view is read by its name, with its owner's rights, so its rows cannot be chosen first: they are locked as they are read.
@@ -160,7 +161,7 @@ void Written::print_again() {
   parts.clear();
   print_into(*this, *tree, {}, false);
   if (head && tree->change && tree->change->upsert) head->upserts = true;  // it may have more rows now
-  sql += as_of, rest += as_of;
+  sql += as_of;
 }
 
 Written Written::with_slots(const Slots& slots) const {

@@ -37,6 +37,7 @@ struct Written {
   /// By number from 1, as far as anything tells them. Those of type numeric are bound as text.
   std::map<size_t, uint32_t> parameters = {};
   size_t parameter_count = 0;                             // the highest number in `sql`, if that was printed
+  bool parameters_ascend = false;                         // they are known to come once each, from ?1 on
   std::optional<Head> head = {};                          // nullopt: only the parser can tell it from `sql`
   std::shared_ptr<const sql::ViewPaths> view_paths = {};  // for sql::StatementOptions; nullptr: it changes no view
   sql::StatementEffects effects = {};
@@ -58,8 +59,8 @@ struct Written {
 
   std::vector<WithPart> modifying_ctes = {};  // empty: no part of its WITH changes rows
   std::vector<PrintedPart> parts = {};        // one for each of them
-  std::string rest = {};                      // the statement behind those
-  std::string as_of = {};                     // a space and the AS OF SYSTEM TIME that `sql` and `rest` end with
+  sql::PrintedStatement rest = {};            // the statement behind those
+  std::string as_of = {};                     // a space and the AS OF SYSTEM TIME that `sql` ends with
 
   std::shared_ptr<const MergePlan> merge = {};  // of MERGE, whose query is `sql`
   std::shared_ptr<const CallPlan> calls = {};   // another way to run `sql`, in which its functions can change the schema

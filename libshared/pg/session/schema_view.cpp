@@ -58,6 +58,7 @@ std::shared_ptr<const sql::Schema> without_hidden(sql::Schema seen, const std::s
 
 std::shared_ptr<const sql::Schema> SchemaView::schema() {
   if (!connection_.is_open()) return state_.surroundings.schema();
+  if (!connection_->in_transaction()) return connection_->present_schema();  // every statement asks several times
   auto seen = connection_->schema();
   return seen ? shown(*std::move(seen)) : state_.surroundings.schema();  // the statement will fail of the same
 }
@@ -103,7 +104,7 @@ void SchemaView::note_definition(std::string_view sql) {
 }
 
 std::vector<SchemaView::LaggingView> SchemaView::lagging_views() {
-  if (view_schemas_.empty()) return {};
+  if (!may_have_lagging_views()) return {};
   (void)with_temporaries();
   const auto is_gone = [&](const auto& entry) {
     return std::ranges::none_of(view_texts_, [&](const auto& view) { return view.second == entry.first; });

@@ -47,6 +47,7 @@ class SchemaView {
     std::shared_ptr<const sql::Schema> written_for;  // with temporary objects and partitions
   };
   std::vector<LaggingView> lagging_views();
+  bool may_have_lagging_views() const { return !view_schemas_.empty(); }
   /// The script means the same in the present schema.
   void confirm_view(const std::string& script) { view_schemas_[script] = connection_->present_schema(); }
   /// The caller may change these. Functions are those of pg_temp; triggers are those of temporary tables.

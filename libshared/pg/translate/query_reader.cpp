@@ -22,6 +22,7 @@
 #include "pg/translate/routine.hpp"
 #include "pg/translate/temporary_names.hpp"
 #include "pg/translate/view_source.hpp"
+#include "pg/type/definitions.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/bind/effects.hpp"
 #include "sql/bind/relation_names.hpp"
@@ -87,6 +88,14 @@ SqlResult<Tree> tree_of(const sql::View& view, const Reading& reading) {
   return Draft{sql::with_flat_comments(text.sql)}.parsed(reading.schema);
 }
 
+/// Returns an expression of an index in PostgreSQL's dialect, as its author wrote it.
+std::string words_of_expression(std::string_view expression, const sql::Table& table) {
+  return decoded(fmt::format("{}{}{}", expression, '\0', table.sql), [&] {
+    auto kept = kept_words(expression, table);
+    return kept ? *std::move(kept) : in_postgres_words(expression);
+  });
+}
+
 /// Leaves those of `found` that a stored text is bound to. Where it calls none of them, it means PostgreSQL's own function if there is one.
 void keep_bound_callees(std::vector<queries::Callee>& found, const Node& names, const std::vector<std::string>& bound) {
   const auto is_other = [&](const queries::Callee& one) { return std::ranges::count(bound, one.stored_name()) == 0; };
@@ -138,8 +147,7 @@ class QueryReader {
             .locks_of_view = [this](const sql::View& one) { return locks_[one.id]; },
             .query_of_expression =
                 [&reading](std::string_view expression, const sql::Table& table) {
-                  const auto kept = kept_words(expression, table);
-                  return Draft{"SELECT " + (kept ? *kept : in_postgres_words(expression))}.parsed(reading.schema);
+                  return Draft{"SELECT " + words_of_expression(expression, table)}.parsed(reading.schema);
                 },
             .describe =
                 [&reading](const queries::Select& query) {
@@ -182,7 +190,7 @@ class QueryReader {
       auto written = write(reading, draft, std::move(tree), view);
       if (written && past) {
         written->as_of = fmt::format(" {}", reading.text.substr(past->offset, past->size));
-        written->sql += written->as_of, written->rest += written->as_of;
+        written->sql += written->as_of;
         written->locking.clear(), written->calls.reset();
         if (written->locked.empty()) written->lock_mode = env::LockMode::none;  // a view does not lock the past
       }

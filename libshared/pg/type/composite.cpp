@@ -161,7 +161,7 @@ DeclaredType type_written(const sql::Schema& schema, std::string_view written, s
   const std::string one = sql::unquote(trimmed(written.substr(0, bracket)));
   const sql::SchemaObject* const object = depth < domain_depth_max ? schema.find_type(one) : nullptr;
   if (const auto* const domain = object == nullptr ? nullptr : sql::object_as<sql::DomainDescriptor>(*object)) {
-    DeclaredType base = type_written(schema, domain->base_type(), depth + 1);
+    DeclaredType base = type_written(schema, base_type_of(*domain), depth + 1);
     if (bracket != written.npos) base.oid = domain_array_type(base.oid);
     base.domain = object->name;
     return base;

@@ -1,5 +1,5 @@
-// Routines, domains and triggers have their sources in PostgreSQL's dialect, and statements ask for them all the time. Each source is parsed
-// once, for all versions of the schema and all sessions of a thread.
+// Statements ask all the time for the sources of routines, domains and triggers, for the names of types, and for search_path. Each such text
+// is parsed once, for all versions of the schema and all sessions of a thread.
 #pragma once
 
 #include <cstddef>
@@ -22,13 +22,16 @@ class Definitions {
   template <class Decode>
   Decoded of(std::string_view text, const Decode& decode) {
     if (const auto found = known_.find(text); found != known_.end()) return found->second;
-    if (bytes_ + text.size() > text_bytes_max) known_.clear(), bytes_ = 0;
-    bytes_ += text.size();
+    const size_t bytes = text.size() + sizeof(Decoded) + entry_bytes;
+    if (bytes_ + bytes > text_bytes_max) known_.clear(), bytes_ = 0;
+    bytes_ += bytes;
     const sql::UndividedCall shared_by_fibers;
     return known_.emplace(text, decode()).first->second;
   }
 
  private:
+  static constexpr size_t entry_bytes = 128;  // roughly; most names are far shorter
+
   struct Hash : std::hash<std::string_view> {
     using is_transparent = void;
   };

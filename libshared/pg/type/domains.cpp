@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "pg/type/composite.hpp"
+#include "pg/type/definitions.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 
@@ -13,6 +14,10 @@ uint32_t domain_array_type(uint32_t base) {
   return base == oid::text_array || is_composite_array(base) ? oid::varchar_array : oid::text_array;
 }
 
+std::string_view base_type_of(const sql::DomainDescriptor& domain) {
+  return std::string_view{domain.source}.substr(0, decoded(domain.source, [&] { return domain.base_type().size(); }));
+}
+
 TypeDomains TypeDomains::of(const sql::Schema& schema, uint32_t type, std::string domain) {
   TypeDomains out;
   if (domain.empty() && !is_composite(type) && !is_composite_array(type)) return out;
@@ -20,7 +25,7 @@ TypeDomains TypeDomains::of(const sql::Schema& schema, uint32_t type, std::strin
   while (out.own.size() < domain_depth_max) {
     const sql::SchemaObject* const found = schema.find_type(domain);
     if (found == nullptr || found->kind() != sql::ObjectKind::domain) break;
-    DeclaredType base = type_written(schema, sql::object_as<sql::DomainDescriptor>(*found)->base_type());
+    DeclaredType base = type_written(schema, base_type_of(*sql::object_as<sql::DomainDescriptor>(*found)));
     if (has_elements(base.oid) && type == domain_array_type(base.oid)) out.inner_arrays = found;
     if (out.inner_arrays != nullptr || (has_elements(type) && !has_elements(base.oid)))
       return out.container = bound_name(schema, found->name) + "[]", out;

@@ -16,6 +16,9 @@ constexpr size_t domain_depth_max = 16;
 /// That is never `base` itself, and so tells the array from one of its elements.
 uint32_t domain_array_type(uint32_t base);
 
+/// Returns DomainDescriptor::base_type(), without parsing the source again.
+std::string_view base_type_of(const sql::DomainDescriptor& domain);
+
 struct TypeDomains {
   /// `type`: below all domains. `domain`: as DeclaredType has it.
   static TypeDomains of(const sql::Schema& schema, uint32_t type, std::string domain);

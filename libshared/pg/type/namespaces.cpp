@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "pg/type/definitions.hpp"
 #include "pg/type/identifier.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/hidden_names.hpp"
@@ -52,6 +53,10 @@ std::string shown_name(const sql::Schema& schema, std::string_view stored, const
   return visible ? std::string{place.name} : std::string{place.schema} + "." + std::string{place.name};
 }
 
+static std::vector<std::string> listed_schemas(std::string_view setting) {
+  return decoded(setting, [&] { return sql::listed_names(setting); });
+}
+
 static std::vector<std::string> existing_schemas(std::vector<std::string> names, std::string_view user,
                                                  const sql::Schema& schema) {
   std::ranges::replace(names, std::string_view{"$user"}, user);
@@ -60,13 +65,13 @@ static std::vector<std::string> existing_schemas(std::vector<std::string> names,
 }
 
 std::vector<std::string> path_of(std::string_view setting, std::string_view user, const sql::Schema& schema) {
-  return existing_schemas(sql::listed_names(setting), user, schema);
+  return existing_schemas(listed_schemas(setting), user, schema);
 }
 
 std::vector<std::string> path_with_temporaries(std::string_view setting, std::string_view user, const sql::Schema& schema) {
   std::vector<std::string> out = path_of(setting, user, schema);
   if (schema.tables.empty() || schema.tables.rbegin()->first < temporary_ids) return out;
-  const std::vector<std::string> listed = sql::listed_names(setting);
+  const std::vector<std::string> listed = listed_schemas(setting);
   const auto own = std::ranges::find_if(listed, [](const std::string& name) { return sql::same_name(name, "pg_temp"); });
   if (own == listed.end()) return out.emplace(out.begin(), temporary_schema), out;
   const auto place = std::ssize(existing_schemas({listed.begin(), own}, user, schema));

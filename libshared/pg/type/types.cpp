@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "pg/type/collation.hpp"
+#include "pg/type/definitions.hpp"
 #include "pg/type/interval.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/written_names.hpp"
@@ -296,7 +297,7 @@ const Type& array_type_in_expression(uint32_t element) {
   return array == object_arrays.end() ? array_type_of(element) : *array;
 }
 
-DeclaredType declared_type(std::string_view declared) {
+static DeclaredType read_declared_type(std::string_view declared) {
   const Words words = words_of(declared);
   if (words.name == catalog_word && !words.numbers.empty()) return {static_cast<uint32_t>(words.numbers.front()), -1};
   const uint32_t range = made_range_of(words);
@@ -307,6 +308,10 @@ DeclaredType declared_type(std::string_view declared) {
   const uint32_t type = known != oid::unknown ? known : names_object ? uint32_t{oid::text} : by_affinity(words.name);
   const bool drops_zeros = words.literal.empty() && (is_composite(type) || is_composite_array(type) || has_numeric_ends(type));
   return {type, modifier_of(type, words), words.name == long_numeric, words.collation, drops_zeros, {}, words.ascii_collation};
+}
+
+DeclaredType declared_type(std::string_view declared) {
+  return decoded(declared, [&] { return read_declared_type(declared); });
 }
 
 bool has_numeric_ends(uint32_t type) {
@@ -362,9 +367,11 @@ std::string key_mark(uint32_t type) { return sql::rowid_type_clause(type_of(type
 std::string_view declaration_of(const sql::Table& table, const sql::Column& column) { return sql::type_of_column(table, column); }
 
 uint32_t checked_type(std::string_view declared) {
-  const Words words = words_of(declared);
-  if (const uint32_t range = made_range_of(words); range != oid::unknown) return range;
-  return words.name == catalog_word && !words.numbers.empty() ? static_cast<uint32_t>(words.numbers.front()) : named(words.name);
+  return decoded(declared, [&] {
+    const Words words = words_of(declared);
+    if (const uint32_t range = made_range_of(words); range != oid::unknown) return range;
+    return words.name == catalog_word && !words.numbers.empty() ? static_cast<uint32_t>(words.numbers.front()) : named(words.name);
+  });
 }
 
 std::string type_words(uint32_t type, int32_t modifier) {

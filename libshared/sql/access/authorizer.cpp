@@ -22,6 +22,7 @@
 #include "sql/parse/leniency.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/possible_names.hpp"
+#include "sql/parse/schema_memo.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/parse/text_definition.hpp"
@@ -60,13 +61,18 @@ bool is_for_owner_alone(const Schema& schema, Right right, uint64_t id) {
 }
 
 /// The text after AS in CREATE VIEW.
-std::string executed_query_of(const View& view) {
+StatementPtr executed_query_of(const View& view) {
   const StatementPtr query = parse_owned(as_view(view).sql);
-  if (query->tree().root() == nullptr) return failing_query("view " + view.name + " is nested too deeply");
+  if (query->tree().root() == nullptr) return parse_owned(failing_query("view " + view.name + " is nested too deeply"));
   Replacements changes{*query};
   qualify_by_main(*query, changes);
-  return std::string{changes.statement()->text};
+  return changes.statement();
 }
+
+/// The parsed bodies of views, triggers and queries of external content, by the ids of their objects.
+struct StoredBodies : SchemaMemo<uint64_t, ParsedStatement, 256> {
+  using SchemaMemo::SchemaMemo;
+};
 
 /// The query by which a full-text table reads its external content; empty for other tables.
 std::string content_query_of(const Table* table, const Schema& schema) {
@@ -154,6 +160,14 @@ struct Authorizer::Impl final : Examiner {
   const ParsedStatement* preparing = nullptr;                      // the text that the hook is about to see
   StandInTables stand_ins;
 
+  /// What SQLite has reported of a stored body.
+  struct BodyAccesses {
+    std::set<Touch> touched;
+    bool replaces = false;
+  };
+  std::map<std::pair<uint64_t, std::string>, BodyAccesses>
+      known_bodies;  // by object id, and for a trigger the table that it was put on
+
   static int authorize(void* self, int action, const char* a, const char* b, const char* database, const char* context) {
     if (context != nullptr) static_cast<Impl*>(self)->contexts.emplace(context);
     static_cast<Impl*>(self)->note(action, a == nullptr ? "" : a, b == nullptr ? "" : b, database == nullptr ? "" : database,
@@ -217,6 +231,39 @@ struct Authorizer::Impl final : Examiner {
     return all;
   }
 
+  /// Calls `prepare_body()` once for each `db`. The accesses of a body depend neither on the role nor on the statement's stand-ins.
+  Result<std::set<Touch>> touched_by_body(uint64_t id, const std::string& on, const auto& prepare_body) {
+    auto known = known_bodies.find({id, on});
+    if (known == known_bodies.end()) {
+      const bool replaced_before = std::exchange(replaces, false);
+      Result<std::set<Touch>> inside = prepare_body();
+      const bool replaces_inside = std::exchange(replaces, replaces || replaced_before);
+      if (!inside) return inside;
+      // A view that is older than table t may name "t$n". The session would read t there, and no right would be checked.
+      for (const Touch& touch : *inside)
+        if (stand_ins.has(touch.object) && !same_name(touch.object, on)) return std::unexpected(no_such_table(touch.object));
+      known = known_bodies.emplace(std::pair{id, on}, BodyAccesses{*std::move(inside), replaces_inside}).first;
+    }
+    replaces = replaces || known->second.replaces;
+    return known->second.touched;
+  }
+
+  Result<std::set<Touch>> touched_by_query(uint64_t object, const ParsedStatement& query) {
+    return touched_by_body(object, "", [&] { return touched_by(query); });
+  }
+
+  StatementPtr body_of(const View& view) const {
+    return schema->derived<StoredBodies>()->of(view.id, [&] { return executed_query_of(view); });
+  }
+  StatementPtr body_of(const Trigger& trigger) const {
+    return schema->derived<StoredBodies>()->of(trigger.id, [&] { return parse_owned(runnable_sql(trigger)); });
+  }
+  /// nullptr: it has no external content.
+  StatementPtr body_of(const Table* table) const {
+    const std::string query = content_query_of(table, *schema);
+    return query.empty() ? nullptr : schema->derived<StoredBodies>()->of(table->id, [&] { return parse_owned(query); });
+  }
+
   /// A view or a trigger may call table functions that the statement itself does not name.
   Result<void> declare(const std::string& create) {
     if (extend_for) extend_for(db->get(), create);
@@ -230,6 +277,7 @@ struct Authorizer::Impl final : Examiner {
     schema = next;
     is_incomplete = true;
     declared.clear();
+    known_bodies.clear();
     stand_ins = {};
     joined.reset();
     hook.reset();
@@ -357,14 +405,13 @@ struct Authorizer::Impl final : Examiner {
   }
 
   /// Such a view keeps the rights of its owner, or of the caller, even within a superuser's view.
-  bool may_read_lesser_view(const std::string& query) const {
-    return std::ranges::any_of(views_named_by({query}, *schema), [&](const View* view) {
+  bool may_read_lesser_view(const ParsedStatement& query) const {
+    return std::ranges::any_of(views_named_by(query, *schema), [&](const View* view) {
       return grants->is_invoker_view(view->id) || !belongs_to_superuser(view->id, *grants, *all_roles);
     });
   }
 
-  bool reads_view(const std::string& query) const {
-    const ParsedStatement s = parse_statement(query);
+  bool reads_view(const ParsedStatement& s) const {
     return std::ranges::any_of(sources_of(s),
                                [&](const SourceName& one) { return schema->find_object(s.name(one.name)) != nullptr; });
   }
@@ -375,22 +422,23 @@ struct Authorizer::Impl final : Examiner {
                             bool under_replace) {
     if (self->everything() && (view == nullptr || right != Right::select)) return {};
     if (!entered.emplace(right, id, under_replace).second) return {};
-    const std::string query = view != nullptr ? (right == Right::select ? executed_query_of(*view) : "")
-                                              : content_query_of(schema->find_table(name), *schema);
-    if (right == Right::select && query.empty()) return {};
+    const StatementPtr query = view == nullptr          ? body_of(schema->find_table(name))
+                               : right == Right::select ? body_of(*view)
+                                                        : nullptr;
+    if (right == Right::select && !query) return {};
     const auto rights = view != nullptr && right == Right::select ? rights_of_view(id) : rights_of_owner(id);
-    if (rights && rights->everything() && (query.empty() || !may_read_lesser_view(query))) return {};
-    if (!rights && view == nullptr && query.empty() && !schema->has_triggers_or_rules(name)) return {};
+    if (rights && rights->everything() && (!query || !may_read_lesser_view(*query))) return {};
+    if (!rights && view == nullptr && !query && !schema->has_triggers_or_rules(name)) return {};
     if (!rights) return refuse(owner_is_missing(name));
-    if (!query.empty()) {
-      const auto inside = touched_by(query);
+    if (query) {
+      const auto inside = touched_by_query(id, *query);
       return inside ? allowed(*inside, roles, *rights, depth) : std::unexpected(to_sql_error(inside.error()));
     }
     for (const Trigger* trigger : schema->triggers_and_rules_of(name)) {
-      const std::string sql = runnable_sql(*trigger);
-      const ParsedStatement s = parse_statement(sql);
+      const StatementPtr body = body_of(*trigger);
+      const ParsedStatement& s = *body;
       if (fired_by(s) != right) continue;
-      auto inside = touched_by_trigger(s, *trigger, name);
+      auto inside = touched_by_body(trigger->id, name, [&] { return touched_by_trigger(s, *trigger, name); });
       if (!inside) return std::unexpected(to_sql_error(inside.error()));
       add_deletions(trigger_steps(s), under_replace, *inside);
       if (auto done = allowed(*inside, roles, *rights, depth); !done) return done;
@@ -423,8 +471,8 @@ struct Authorizer::Impl final : Examiner {
   /// Appends the accesses of the triggers that fire.
   SqlResult<void> waive_triggers(const Touch& change, uint64_t object, const Rights* by, std::vector<Touch>& caused) {
     for (const Trigger* trigger : schema->triggers_and_rules_of(change.object)) {
-      const std::string sql = runnable_sql(*trigger);
-      const ParsedStatement s = parse_statement(sql);
+      const StatementPtr body = body_of(*trigger);
+      const ParsedStatement& s = *body;
       if (fired_by(s) != change.right || (by != nullptr && by->owns(object))) continue;
       if (by != nullptr)
         return deny_waiver(change.object, "triggers", "turn them on: RESET session_replication_role, or ENABLE TRIGGER ALL");
@@ -458,18 +506,18 @@ struct Authorizer::Impl final : Examiner {
                                    "they are for queries and changes of PostgreSQL clients, outside of triggers")
                           .with(Cause::lacks_policies, {.name = "row-level security of table " + touch.object}));
       auto inner = touch.right != Right::select ? triggers_free_of_policies(touch, roles, rights, visits)
-                   : view != nullptr            ? query_free_of_policies(executed_query_of(*view), view->id, roles, visits)
-                                     : query_free_of_policies(content_query_of(table, *schema), table->id, roles, visits);
+                   : view != nullptr            ? query_free_of_policies(body_of(*view), view->id, roles, visits)
+                                                : query_free_of_policies(body_of(table), table->id, roles, visits);
       if (!inner) return inner;
     }
     return {};
   }
 
-  SqlResult<void> query_free_of_policies(const std::string& query, uint64_t object, const Access& roles, Visits& visits) {
+  SqlResult<void> query_free_of_policies(const StatementPtr& query, uint64_t object, const Access& roles, Visits& visits) {
     const auto owner = rights_of_view(object);
-    if (query.empty() || !owner) return {};  // allowed() has refused an owner that was dropped
-    if (owner->everything() && !reads_view(query)) return {};
-    const auto inside = touched_by(query);
+    if (!query || !owner) return {};  // allowed() has refused an owner that was dropped
+    if (owner->everything() && !reads_view(*query)) return {};
+    const auto inside = touched_by_query(object, *query);
     return inside ? free_of_policies(*inside, roles, *owner, visits) : std::unexpected(to_sql_error(inside.error()));
   }
 
@@ -485,14 +533,16 @@ struct Authorizer::Impl final : Examiner {
 
   SqlResult<void> own_triggers_free_of_policies(const Touch& touch, const Access& roles, const Rights& rights, Visits& visits) {
     for (const Trigger* trigger : schema->triggers_and_rules_of(touch.object)) {
-      const std::string sql = runnable_sql(*trigger);
-      const ParsedStatement s = parse_statement(sql);
+      const StatementPtr body = body_of(*trigger);
+      const ParsedStatement& s = *body;
       if (fired_by(s) != touch.right) continue;
       // NEW and OLD count as reads of the trigger's table. No policy has filtered the old rows of a view.
       const bool is_unfiltered = schema->find_table(trigger->table) == nullptr && touch.right != Right::insert;
       const std::string on = is_unfiltered ? trigger->table : stage_name(trigger->table);
-      const auto added = is_unfiltered ? Result<std::vector<std::string>>{} : add_stand_in(on, trigger->table);
-      auto inside = added ? touched_by_trigger(s, *trigger, on) : std::unexpected(added.error());
+      auto inside = touched_by_body(trigger->id, on, [&] {
+        const auto added = is_unfiltered ? Result<std::vector<std::string>>{} : add_stand_in(on, trigger->table);
+        return added ? touched_by_trigger(s, *trigger, on) : std::unexpected(added.error());
+      });
       if (!inside) return std::unexpected(to_sql_error(inside.error()));
       const TriggerDescriptor& facts = descriptor_of(*trigger);
       if (is_unfiltered && facts.function && !facts.is_around_view())
@@ -633,7 +683,7 @@ struct Authorizer::Impl final : Examiner {
     const View* const view = schema->find_view(uses.back().view);
     const auto reads_it = [&](const ViewPath::Use& use) { return use.view == uses.back().view && use.right == Right::select; };
     if (is_partition(view) || std::ranges::none_of(uses, reads_it)) return {};
-    std::set<Touch> all = touched_by(executed_query_of(*view)).value_or(std::set<Touch>{});
+    std::set<Touch> all = touched_by_query(view->id, *body_of(*view)).value_or(std::set<Touch>{});
     std::erase_if(all, [&](const Touch& touch) { return !same_name(touch.object, table); });
     return all;
   }
@@ -725,7 +775,7 @@ std::vector<std::string> Authorizer::used(const ParsedStatement& s, const std::s
       if ((table == nullptr && view == nullptr) || !seen.insert(touch.object).second) continue;
       if (std::ranges::find(of, table != nullptr ? table->id : view->id) != of.end())
         found.push_back(table != nullptr ? table->name : view->name);
-      if (view != nullptr) texts.push_back(executed_query_of(*view));
+      if (view != nullptr) texts.emplace_back(executed_query_of(*view)->text);
     }
   }
   return found;

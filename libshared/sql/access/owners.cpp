@@ -6,6 +6,7 @@
 #include "sql/parse/possible_names.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
+#include "sql/tree/stored_texts.hpp"
 
 namespace ddb::sql {
 
@@ -23,15 +24,27 @@ bool acts_as_owner(const Schema& schema, uint64_t object) {
          materialized_query_of(schema, table) != nullptr || (table.text && table.text->content == Content::external);
 }
 
+/// Returns the view if it is new in `found`.
+static const View* add_view_named(std::string_view name, const Schema& schema, std::vector<const View*>& found) {
+  const View* const view = schema.find_view(name);
+  const bool is_new = view != nullptr && view->kind() != ObjectKind::partition && std::ranges::count(found, view) == 0;
+  return is_new ? found.emplace_back(view) : nullptr;
+}
+
 std::vector<const View*> views_named_by(std::vector<std::string_view> texts, const Schema& schema) {
   std::vector<const View*> found;
   const auto add = [&](std::string_view name) {
-    const View* const view = schema.find_view(name);
-    if (view == nullptr || view->kind() == ObjectKind::partition || std::ranges::count(found, view) > 0) return;
-    found.push_back(view);
-    texts.emplace_back(view->sql);
+    if (const View* const view = add_view_named(name, schema, found)) texts.emplace_back(view->sql);
   };
   for (size_t next = 0; next < texts.size();) for_each_name(texts[next++], add);
+  return found;
+}
+
+std::vector<const View*> views_named_by(const ParsedStatement& query, const Schema& schema) {
+  std::vector<const View*> found;
+  const auto add = [&](std::string_view name) { add_view_named(name, schema, found); };
+  for_each_name(query, add);
+  for (size_t next = 0; next < found.size();) for_each_name(*parsed_once(schema, found[next++]->sql), add);
   return found;
 }
 

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "sql/parse/head.hpp"
 #include "sql/parse/schema.hpp"
 
 namespace ddb::sql {
@@ -23,6 +24,7 @@ bool acts_as_owner(const Schema& schema, uint64_t object);
 
 /// Returns the views, but no partitions, that the texts may read, directly or through each other.
 std::vector<const View*> views_named_by(std::vector<std::string_view> texts, const Schema& schema);
+std::vector<const View*> views_named_by(const ParsedStatement& query, const Schema& schema);
 
 /// Whether the object has all rights: it has no owner, or that is a superuser.
 bool belongs_to_superuser(uint64_t object, const Access& grants, const Access& roles);

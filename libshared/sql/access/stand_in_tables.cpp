@@ -30,6 +30,8 @@ Result<std::vector<std::string>> StandInTables::add(PrivateDb& db, const std::st
   return columns;
 }
 
+bool StandInTables::has(std::string_view name) const { return by_name_.contains(to_lower(name)); }
+
 void StandInTables::retire() {
   for (auto& [name, one] : by_name_) one.is_retired = true;
 }

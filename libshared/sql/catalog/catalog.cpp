@@ -237,6 +237,7 @@ Result<void> Catalog::settle() {
 }
 
 Result<void> Catalog::look_for(std::string_view statement) {
+  if (!impl_->gateway.has_committing()) return {};
   const auto doubt = impl_->drafts.doubt();
   if (!doubt || !doubt->concerns(statement)) return {};
   const auto came = impl_->drafts.came(*doubt, {});

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "sql/condition/index_trees.hpp"
 #include "sql/condition/partial_index.hpp"
 #include "sql/parse/node_search.hpp"
 #include "sql/parse/syntax_tree.hpp"
@@ -61,7 +62,8 @@ std::vector<IndexExpression> index_expressions(const Table& table) {
       const KeyColumn& column = index.columns[part];
       if (column.column != expression_column || column.collation != Collation::binary) continue;
       if (table.columns.size() + 2 + found.size() >= columns_max) return found;
-      found.push_back({index.id, part, "$x" + std::to_string(index.id) + "_" + std::to_string(part), column.expression});
+      found.push_back({index.id, part, "$x" + std::to_string(index.id) + "_" + std::to_string(part), column.expression,
+                       trees_of(index).keys[part].get()});
     }
   }
   return found;

@@ -21,6 +21,7 @@ struct IndexExpression {
   size_t part = 0;     // of the index's columns
   std::string column;  // hidden: $x7_0
   std::string text;    // SQL
+  const ParsedStatement* parsed = nullptr;  // that text, while the table lasts; nullptr for a token index
 };
 
 /// Of all indexes that queries may read, in the order of the hidden columns. That of a token index is always NULL.

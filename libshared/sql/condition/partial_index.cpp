@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "sql/bind/table_query.hpp"
+#include "sql/condition/index_trees.hpp"
 #include "sql/parse/syntax_tree.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/row/sqlite_values.hpp"
@@ -68,17 +69,15 @@ bool says(sqlite3_index_info* info, int constraint, ConstraintOp op, const Parti
 
 /// Its entries hang on a generated column that ALTER TABLE may have added: STORED ones it cannot.
 bool hangs_on_generated(const Table& table, const Index& index) {
-  const auto names_one = [&](const std::string& expression) {
-    const ParsedStatement s = parse_statement(expression);
-    return s.tree().may_have(s.all(), [&](const SyntaxNode& node) {
-      const Column* column = node.is(NodeKind::column) ? table.find_column(s.name(node.token)) : nullptr;
-      return column != nullptr && column->generated == Generated::virtual_;
+  const auto is_virtual = [](const Column* column) { return column != nullptr && column->generated == Generated::virtual_; };
+  const auto names_one = [&](const StatementPtr& s) {
+    return s != nullptr && s->tree().may_have(s->all(), [&](const SyntaxNode& node) {
+      return node.is(NodeKind::column) && is_virtual(table.find_column(s->name(node.token)));
     });
   };
-  return names_one(index.where) || std::ranges::any_of(index.columns, [&](const KeyColumn& part) {
-           const Column* column = table.column(part.column);
-           return column != nullptr ? column->generated == Generated::virtual_ : names_one(part.expression);
-         });
+  const IndexTrees& trees = trees_of(index);
+  return std::ranges::any_of(index.columns, [&](const KeyColumn& part) { return is_virtual(table.column(part.column)); }) ||
+         names_one(trees.where) || std::ranges::any_of(trees.keys, names_one);
 }
 
 }  // namespace
@@ -89,7 +88,7 @@ std::optional<std::vector<PartialTerm>> readable_where(const Table& table, const
   if (!index.knows_generated && hangs_on_generated(table, index)) return std::nullopt;
   std::vector<PartialTerm> terms;
   if (index.where.empty()) return terms;
-  const ParsedStatement s = parse_statement(index.where);
+  const ParsedStatement& s = *trees_of(index).where;
   if (s.tree().root() == nullptr) return std::nullopt;
   for (const SyntaxNode* const node : s.tree().root()->operands(NodeKind::conjunction)) {
     const auto term = term_of({s, table, table.name}, *node);

@@ -6,11 +6,13 @@
 #include <utility>
 
 #include "sql/condition/index_expressions.hpp"
+#include "sql/condition/index_trees.hpp"
 #include "sql/condition/indexed_text.hpp"
 #include "sql/parse/function_traits.hpp"
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/internal_names.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/tree/build.hpp"
 #include "sql/tree/parameters.hpp"
 #include "sql/tree/pattern.hpp"
 
@@ -120,10 +122,9 @@ bool name_token_conditions(const ParsedStatement& s, const Schema& schema, Repla
     for (const IndexExpression& hidden : index_expressions(*table)) {
       const Index& index = *table->index(hidden.index);
       if (index.tokens == Tokens::none) continue;
-      const KeyColumn& part = index.columns.front();
-      const std::string text =
-          table->column(part.column) != nullptr ? quote_name(table->column(part.column)->name) : part.expression;
-      const ParsedStatement expression = parse_statement(text);
+      const Column* const column = table->column(index.columns.front().column);
+      const StatementPtr key = column != nullptr ? lay_out(build::column({}, column->name)) : trees_of(index).keys.front();
+      const ParsedStatement& expression = *key;
       const IndexedValue indexed{*table, index.tokens, expression,
                                  indexed_text(expression, {0, expression.tokens.size()}, *table)};
       for (const SyntaxNode& node : s.tree().nodes()) {

@@ -40,7 +40,7 @@ class VolatileNames {
 };
 
 bool fails_with(sqlite3* db, const std::string& sql, Cause cause) {
-  const auto query = Query::prepare(db, sql);
+  const auto query = Query::prepare_declared(db, sql);
   return !query && query.error().cause == cause;
 }
 

@@ -284,7 +284,8 @@ class ByKeyCompiler {
 
   bool prepare(Query& query, build::Select select) const {
     if (select.results.empty()) return false;
-    query = Query::prepare(site_.db, *lay_out(build::query(std::move(select))), true).value_or(Query{});
+    // It reads at most the OneRowTable.
+    query = Query::prepare_declared(site_.db, print(build::query(std::move(select))), true).value_or(Query{});
     return bool{query};
   }
 

@@ -297,8 +297,8 @@ std::optional<Insertion::Source> ChangePlanner::source_of(const ParsedStatement&
   const auto source = separate_source(s, table, schema_, changes);
   auto query = source ? Query::prepare(db_, lay_out(*source)) : std::unexpected(Error{});
   if (!query) return std::nullopt;
-  std::string text{insert_of_one_row(s, static_cast<size_t>(query->columns()))->text};
-  return Insertion::Source{*std::move(query), std::move(text)};
+  PrintedStatement row{insert_of_one_row(s, static_cast<size_t>(query->columns()))};
+  return Insertion::Source{*std::move(query), std::move(row)};
 }
 
 /// Also notes whether the plan calls functions. `table`: nullptr unless the target is a stored one.
@@ -330,10 +330,10 @@ SqlResult<void> ChangePlanner::add_programs(const ParsedStatement& s, const Tabl
   if (!change) return std::unexpected(change.error());
   programs.each_row = {.change = *std::move(change), .fires_before = before};
   if (!plan.calls) return {};
-  const ParsedStatement source = parse_statement(programs.each_row->change.source);
-  const StatementEffects effects = all_effects_of(source);
+  const StatementPtr source = programs.each_row->change.source.parsed();
+  const StatementEffects effects = all_effects_of(*source);
   programs.each_row->source_calls =
-      (before ? effects.calls_volatile_routine : effects.calls_routine) && !has_only_marked_calls(source);
+      (before ? effects.calls_volatile_routine : effects.calls_routine) && !has_only_marked_calls(*source);
   return {};
 }
 

@@ -46,7 +46,9 @@ SqlResult<int64_t> ChangeWriter::on_stage(const BoundPlan& bound, OwnedRows& ret
   if (rows == nullptr || !rows->source) return stage_.run(bound, returned);
   // SE13: such a text has its policies already, and their check in RETURNING, which needs no privilege and is not for the client.
   const bool is_secured = bound.plan->clearance.has_policies();
-  auto into = is_secured ? work_.internal_plans().of(rows->source->row_text, true) : preparer_.plan(rows->source->row_text);
+  const PrintedStatement& row = rows->source->row;
+  auto into = is_secured ? work_.internal_plans().of(row, true) : preparer_.plan(row.text(), row.kept_tree());
+  row.drop_tree();
   if (!into) return std::unexpected(into.error());
   if (is_secured) (*into)->columns = bound.plan->columns;
   const auto remainder = source_in_batches(bound);
@@ -78,16 +80,12 @@ SqlResult<int64_t> ChangeWriter::on_stage_if_fits(const BoundPlan& bound, const 
   if (!stages.take_outgrown() || txn_.is_lost()) return changed;
   work_.random().repeat();  // numbers that the dry pass has taken from sequences are not lost
   const Table& table = work_.planner().schema().tables.at(bound.plan->table());
-  const ParsedStatement s = parse_statement(overflow.text);
-  auto change = RowChange::of(s, RowChange::Target::table, &table, work_.db());
-  if (!change) return on_stage(bound, returned);
   // Unique keys and triggers show the order of the rows.
-  if (overflow.has_late_values) {
-    change->compute_values_late(s);
-    if (!work_.internal_plans().of(change->source)) return on_stage(bound, returned);  // SET names a column as main.t.a
-  } else if (change->event != Event::insert && s.head.dml.order_limit.empty()) {
-    change->source += " ORDER BY " + change->order;
-  }
+  const auto order = overflow.has_late_values ? RowChange::Order::with_late_values : RowChange::Order::as_on_stage;
+  const auto change = RowChange::of(parse_statement(overflow.text), RowChange::Target::table, &table, work_.db(), order);
+  if (!change) return on_stage(bound, returned);
+  // SET may name a column as main.t.a.
+  if (overflow.has_late_values && !work_.internal_plans().of(change->source)) return on_stage(bound, returned);
   settings_.announce(TriggerPass::changes);
   return change_row_by_row(*this, bound, *change, returned);
 }

@@ -73,7 +73,7 @@ SqlResult<void> ConstraintTiming::check_named() {
 Result<void> ConstraintTiming::check_deferred() {
   return txn_.validating([&] {
     auto checked = work_.foreign_keys().check_deferred(0, parent_finder(nullptr));
-    if (checked) checked = work_.temporary_keys().check_deferred();
+    if (checked && work_.temporary().used()) checked = work_.temporary_keys().check_deferred();
     return checked ? work_.deferred_unique().check() : checked;
   });
 }

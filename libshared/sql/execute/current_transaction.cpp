@@ -34,7 +34,7 @@ void CurrentTransaction::close(bool committed) {
   work_.tables().use_reader(nullptr);
   work_.stages().use_transaction(nullptr, nullptr, 0);
   work_.foreign_keys().end_transaction();
-  work_.temporary_keys().end_transaction();
+  if (work_.temporary().used()) work_.temporary_keys().end_transaction();
   work_.deferred_unique().end_transaction();
   settings_.defer_foreign_keys = false;
   if (draft_) catalog_.discard(*draft_, txn_->has_placed());

@@ -7,11 +7,28 @@
 namespace ddb::sql {
 
 SqlResult<std::shared_ptr<Plan>> InternalPlans::of(const std::string& sql, bool whole) {
+  if (auto known = find_idle(sql)) return known;
+  return make(parse_statement(sql), whole);
+}
+
+SqlResult<std::shared_ptr<Plan>> InternalPlans::of(const PrintedStatement& statement, bool whole) {
+  SqlResult<std::shared_ptr<Plan>> plan = find_idle(statement.text());
+  if (*plan == nullptr) plan = make(*statement.parsed(), whole);
+  statement.drop_tree();
+  return plan;
+}
+
+std::shared_ptr<Plan> InternalPlans::find_idle(const std::string& sql) const {
   if (const auto known = statements_.find(sql); known != statements_.end())
     for (const std::shared_ptr<Plan>& plan : known->second)
       if (!plan->is_busy()) return plan;
+  return nullptr;
+}
+
+SqlResult<std::shared_ptr<Plan>> InternalPlans::make(const ParsedStatement& s, bool whole) {
+  const std::string sql{s.text};
   tables_.expect_any();
-  auto plan = planner_.make(parse_statement(sql), whole ? Author::executor : Author::row_change);
+  auto plan = planner_.make(s, whole ? Author::executor : Author::row_change);
   if (!plan) return plan.error().position.reset(), std::unexpected(std::move(plan.error()));
   if (statements_.size() > plans_max && !statements_.contains(sql)) statements_.clear();
   return statements_[sql].emplace_back(std::make_shared<Plan>(*std::move(plan)));

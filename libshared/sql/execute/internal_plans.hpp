@@ -8,6 +8,7 @@
 
 #include "sql/execute/planner.hpp"
 #include "sql/read/read_table.hpp"
+#include "sql/tree/printed_statement.hpp"
 
 namespace ddb::sql {
 
@@ -18,6 +19,8 @@ class InternalPlans {
 
   /// Returns a plan that is not running. `whole`: false if it writes one row of a RowChange. Errors have no position.
   SqlResult<std::shared_ptr<Plan>> of(const std::string& sql, bool whole = false);
+  /// As the function above, but it plans from the tree if the statement still has one, and then calls drop_tree().
+  SqlResult<std::shared_ptr<Plan>> of(const PrintedStatement& statement, bool whole = false);
   /// Returns the plan of a foreign key's action on the child's stage. `within`: another change is running, so the stage also has rows
   /// that must stay as they are.
   Result<std::shared_ptr<Plan>> of_action(const ForeignKeyChecks::Change& change, bool within);
@@ -26,6 +29,9 @@ class InternalPlans {
 
  private:
   static constexpr size_t plans_max = 256;  // of each kind
+
+  std::shared_ptr<Plan> find_idle(const std::string& sql) const;
+  SqlResult<std::shared_ptr<Plan>> make(const ParsedStatement& s, bool whole);
 
   sqlite3* const db_;
   Planner& planner_;

@@ -85,7 +85,7 @@ struct Insertion {
   /// A query whose rows are inserted in pieces.
   struct Source {
     Query query;
-    std::string row_text;  // the INSERT of one of its rows
+    PrintedStatement row;  // the INSERT of one of its rows
     std::shared_ptr<BatchPlan> batches{};
   };
 

@@ -7,6 +7,7 @@
 #include "base/cause.hpp"
 #include "sql/access/policies.hpp"
 #include "sql/bind/sources.hpp"
+#include "sql/parse/change_clauses.hpp"
 #include "sql/schema_text/view_path.hpp"
 
 namespace ddb::sql {
@@ -46,6 +47,30 @@ bool may_need_any_view(const ParsedStatement& s, const Schema& schema) {
   if (s.head.kind == StatementKind::select || schema.objects().empty()) return false;
   const auto is_table = [&](const SourceName& source) { return schema.find_table(s.name(source.name)) != nullptr; };
   return !schema.triggers.empty() || !schema.policies.empty() || !std::ranges::all_of(sources_of(s), is_table);
+}
+
+/// Returns the INSERT with one row of parameters in place of its VALUES. nullptr: its tree is not at hand.
+StatementPtr with_lifted_row(const ParsedStatement& s, size_t columns) {
+  if (!s.parsed_tree || !ChangeClauses::fits(s, s.head.dml)) return nullptr;
+  const SyntaxNode& change = *s.tree().root();
+  const TokenSpan source = s.head.dml.source;
+  StatementWriter out{true};
+  const StatementWriter::Start whole = out.open();
+  out.copy(s, {0, source.first}, &change), out.gap(" ");
+  const StatementWriter::Start values = out.open();
+  out.token(TokenKind::word, "VALUES"), out.gap(" ");
+  const StatementWriter::Start row = out.open();
+  for (size_t number = 1; number <= columns; ++number) {
+    out.token(TokenKind::symbol, number == 1 ? "(" : ","), out.gap(number == 1 ? "" : " ");
+    const StatementWriter::Start one = out.open();
+    out.close(one, {.token = out.token(TokenKind::parameter, "?" + std::to_string(number))});
+  }
+  out.token(TokenKind::symbol, ")");
+  out.close(row, {.kind = NodeKind::row}), out.close(values, {.kind = NodeKind::values}),
+      out.close(values, {.kind = NodeKind::query});
+  if (source.last < change.span.last) out.gap(" "), out.copy(s, {source.last, change.span.last}, &change);
+  out.close(whole, {.kind = NodeKind::change, .token = change.token});
+  return std::move(out).statement();
 }
 
 /// A session that can evaluate policies lacks no right where they cannot be put.
@@ -90,7 +115,12 @@ SqlResult<std::shared_ptr<Plan>> Preparer::make_checked(const ParsedStatement& s
 void Preparer::limit_trees(const std::shared_ptr<Plan>& made) {
   if (made->by_key() != nullptr) return made->drop_statements();
   std::ranges::rotate(latest_, latest_.begin() + 1);
-  if (const auto oldest = std::exchange(latest_.back(), made).lock()) oldest->drop_statements();
+  const auto oldest = std::exchange(latest_.back(), made).lock();
+  if (oldest == nullptr) return;
+  oldest->drop_statements();
+  if (const Insertion* const rows = oldest->insertion(); rows != nullptr && rows->source) rows->source->row.drop_tree();
+  if (const ChangePrograms* const programs = oldest->programs(); programs != nullptr && programs->each_row)
+    programs->each_row->change.drop_trees();
 }
 
 SqlResult<Plan> Preparer::make_unchecked(const ParsedStatement& s) {
@@ -187,7 +217,10 @@ std::optional<BoundPlan> Preparer::bind_literals(const ParsedStatement& s) {
     return std::get<double>(to_real_.column(0));
   });
   if (!lifted) return std::nullopt;
-  auto shared = plan(lifted->text);
+  const auto* const known = work_.planner().find(lifted->text, work_.planner().view_paths());
+  const StatementPtr one_row = known == nullptr ? with_lifted_row(s, lifted->columns) : nullptr;
+  auto shared =
+      known != nullptr ? *known : plan(lifted->text, one_row && one_row->text == lifted->text ? one_row.get() : nullptr);
   const Insertion* const rows = shared ? (*shared)->insertion() : nullptr;
   if (rows == nullptr || !rows->can_lift) return std::nullopt;  // an error must name its place in the client's text
   BoundPlan bound{.plan = *std::move(shared), .runs = lifted->values.size() / lifted->columns};

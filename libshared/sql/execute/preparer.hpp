@@ -56,7 +56,7 @@ class Preparer {
   const ChangeCounters& counters_;
   Privileges& privileges_;
   Query to_real_;                              // reads a literal as SQLite does
-  std::array<std::weak_ptr<Plan>, 8> latest_;  // the only ones that may still hold trees
+  std::array<std::weak_ptr<Plan>, 8> latest_;  // earlier ones have dropped their trees
 };
 
 }  // namespace ddb::sql

@@ -355,7 +355,7 @@ Authorizer& Privileges::authorizer() {
 std::vector<std::string> Privileges::temporary_definitions() const {
   std::vector<std::string> texts;
   if (!work_.temporary().used()) return texts;
-  const auto query = Query::prepare(
+  const auto query = Query::prepare_declared(
       work_.db(), "SELECT sql, type FROM temp.sqlite_schema WHERE sql NOT NULL AND name <> 'sqlite_sequence' ORDER BY rowid");
   while (query && query->step() == SQLITE_ROW) {
     texts.push_back(query->text(0));

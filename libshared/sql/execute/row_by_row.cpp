@@ -141,7 +141,7 @@ class RowByRow : private TriggerContext {
 
   /// ST2, in one request, for the keys as they are given. The claim trigger looks up those that a DEFAULT or a trigger makes.
   SqlResult<void> look_up_conflicts(const OwnedRows& rows) {
-    const auto plan = enter(change_.insert_text(all_places(false)));
+    const auto plan = enter(change_.write(Event::insert, all_places(false)));
     if (!plan) return std::unexpected(plan.error());
     work_.stages().set_pass(Stages::Pass::dry);
     settings_.announce(TriggerPass::dry);
@@ -247,7 +247,7 @@ class RowByRow : private TriggerContext {
     auto goes_on = bodies.fire(timing);
     if (!upserts) changed_ += bodies.changed_instead();
     if (!goes_on || !bodies.returned()) return goes_on;
-    if (change_.returning.empty()) return false;
+    if (!change_.has_returning) return false;
     for (Values row : *bodies.returned()) {
       if (row.size() != change_.columns.size())
         return refuse(SqlState::invalid_object_definition,
@@ -280,7 +280,7 @@ class RowByRow : private TriggerContext {
     const std::vector<size_t> places = all_places(!codec::is_null(row.back()));
     if (auto written = write(Event::insert, places, row, {}); !written) return written;
     Values conflict = std::exchange(stack_.frame().kept, {});
-    if (auto computed = conflict.empty() || change_.late_update.empty() ? SqlResult<void>{} : compute_update(conflict); !computed)
+    if (auto computed = conflict.empty() || !change_.has_late_update ? SqlResult<void>{} : compute_update(conflict); !computed)
       return computed;
     return conflict.empty() ? SqlResult<void>{} : update(conflict, change_.upserted, false);
   }
@@ -337,7 +337,7 @@ class RowByRow : private TriggerContext {
 
   SqlResult<void> return_only(std::span<const Value> row) {
     if (!has_bodies() || programs_.triggers->has_for_rows(Timing::before, change_.event)) ++changed_;
-    return change_.returning.empty() ? SqlResult<void>{} : compute_returning(row);
+    return change_.has_returning ? compute_returning(row) : SqlResult<void>{};
   }
 
   SqlResult<void> compute_returning(std::span<const Value> row) {
@@ -345,8 +345,8 @@ class RowByRow : private TriggerContext {
   }
 
   /// Of one row. `values`: of the parameters behind the first `parameters` of the statement's own.
-  SqlResult<void> query(const std::string& text, size_t parameters, std::span<const Value> values, OwnedRows* rows) {
-    const auto plan = work_.internal_plans().of(text);
+  SqlResult<void> query(const PrintedStatement& statement, size_t parameters, std::span<const Value> values, OwnedRows* rows) {
+    const auto plan = work_.internal_plans().of(statement);
     if (!plan) return std::unexpected(plan.error());
     BoundPlan bound{.plan = *plan, .values = {bound_.values.begin(), bound_.values.begin() + static_cast<ptrdiff_t>(parameters)}};
     for (const Value& value : values) bound.values.push_back(codec::to_view(value));
@@ -366,9 +366,9 @@ class RowByRow : private TriggerContext {
   }
 
   /// The run on the stage lasts until a nested statement needs the stage, so rows that were looked up together stay there.
-  SqlResult<std::shared_ptr<Plan>> enter(const std::string& text) {
+  SqlResult<std::shared_ptr<Plan>> enter(const PrintedStatement& statement) {
     if (auto same = check_table(); !same) return std::unexpected(same.error());
-    auto plan = work_.internal_plans().of(text);
+    auto plan = work_.internal_plans().of(statement);
     if (!plan || !is_stored()) return plan;
     if (auto begun = stack_.enter_stage(staging_.claims); !begun) return std::unexpected(to_sql_error(begun.error()));
     work_.tables().expect_other_values(true);
@@ -397,7 +397,7 @@ class RowByRow : private TriggerContext {
 
   SqlResult<void> write(Event event, const std::vector<size_t>& places, const Values& row, std::span<const Value> found,
                         bool pages = false) {
-    const bool is_late = !change_.late_returning.empty();
+    const bool is_late = change_.has_late_returning;
     OwnedRows returned;
     auto done = store(event, places, row, found, pages, is_late ? &returned : plan_.columns.empty() ? nullptr : &returned_);
     auto written = std::exchange(work_.triggers().statement().written, std::nullopt);
@@ -410,13 +410,8 @@ class RowByRow : private TriggerContext {
 
   SqlResult<void> store(Event event, const std::vector<size_t>& places, const Values& row, std::span<const Value> found,
                         bool pages, OwnedRows* returned) {
-    std::string& text = texts_[{event, places}];
-    if (text.empty())
-      text = event == Event::insert   ? change_.insert_text(places)
-             : event == Event::update ? change_.update_text(places)
-                                      : change_.delete_text();
     const bool was_in_stage = stack_.is_in_stage();
-    const auto plan = enter(text);
+    const auto plan = enter(change_.write(event, places));
     if (!plan) return std::unexpected(plan.error());
     const auto writing = stack_.writing();
     const auto identity = found.first(found.empty() ? 0 : change_.identity.size());
@@ -449,8 +444,7 @@ class RowByRow : private TriggerContext {
   const RowChange& change_;
   OwnedRows& returned_;
   std::shared_ptr<const Schema> schema_;  // that check_table() has seen
-  std::map<std::pair<Event, std::vector<size_t>>, std::string> texts_;
-  WriteBuffer seen_;  // the identities of changed rows, as a set that can spill
+  WriteBuffer seen_;                      // the identities of changed rows, as a set that can spill
   int64_t changed_ = 0;
 };
 

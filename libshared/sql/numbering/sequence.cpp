@@ -8,6 +8,7 @@
 #include "sql/parse/leniency.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/parse/written_names.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/schema/twin_names.hpp"
@@ -137,13 +138,16 @@ std::string key_sequence_name(const Schema& schema, const Table& table) {
 }
 
 std::optional<FoundSequence> find_sequence(const Schema& schema, std::string_view name) {
+  const auto in_schema = [&](const std::string& space, const std::string& bare) {
+    const auto found = space.empty() ? std::nullopt : sequence_called(schema, stored_name_of(schema, {space, bare}));
+    return found ? found : sequence_called(schema, bare);
+  };
+  if (const auto plain = WrittenName::of_plain(name)) return in_schema(plain->schema, plain->name);
   const ParsedStatement s = parse_statement(name);
   const bool dotted = s.tokens.size() == 3 && s.symbol(1, ".");  // shop.s, which is "shop.s" for PostgreSQL's clients
   if (s.tokens.empty()) return std::nullopt;
   const size_t last = s.tokens.size() - 1;
-  const std::string bare = s.tokens[last].kind == TokenKind::word ? to_lower(s.name(last)) : s.name(last);
-  const auto found = dotted ? sequence_called(schema, stored_name_of(schema, {s.name(0), bare})) : std::nullopt;
-  return found ? found : sequence_called(schema, bare);
+  return in_schema(dotted ? s.name(0) : "", s.tokens[last].kind == TokenKind::word ? to_lower(s.name(last)) : s.name(last));
 }
 
 std::string drawn_by(const Column& column) {

@@ -38,7 +38,7 @@ class ExpressionNamer {
     const auto column = rewrite_.stored.column(block_, comparison.left);
     if (!column || column->optional || !is_expression_id(column->id)) return std::nullopt;
     const IndexExpression indexed = index_expressions(column->table())[expression_id(0) - column->id];
-    if (!can_copy(comparison, parse_statement(indexed.text))) return std::nullopt;
+    if (!can_copy(comparison, *indexed.parsed)) return std::nullopt;
     const auto hidden = rewrite_.expose(block_, *column->source, hidden_name(indexed.column));
     return hidden ? std::optional{test_of(*hidden, comparison)} : std::nullopt;
   }

@@ -77,7 +77,8 @@ std::optional<StoredColumn> StoredColumns::indexed_expression(const Block& block
   });
   const auto expressions = index_expressions(found->table());
   for (size_t number = 0; wanted && number < expressions.size(); ++number) {
-    const ParsedStatement stored = parse_statement(expressions[number].text);
+    if (expressions[number].parsed == nullptr) continue;
+    const ParsedStatement& stored = *expressions[number].parsed;
     const auto column_at = [&](const SyntaxNode& reference) { return found->table().find_column(stored.name(reference.token)); };
     if (stored.tree().root() != nullptr && normal_form(stored, stored.tree().root()->unwrapped(), column_at) == wanted)
       return StoredColumn{found->source, expression_id(number)};

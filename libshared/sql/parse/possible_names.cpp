@@ -4,6 +4,7 @@
 
 #include "sql/parse/head.hpp"
 #include "sql/parse/lexer.hpp"
+#include "sql/parse/syntax_tree.hpp"
 
 namespace ddb::sql {
 
@@ -54,6 +55,18 @@ void for_each_name(std::string_view sql, const std::function<void(std::string_vi
 
 void for_each_name(const ParsedStatement& s, const std::function<void(std::string_view)>& visit) {
   for (const Token& token : s.tokens) visit_if_name(s.text, token, visit);
+}
+
+void for_each_object_name(const ParsedStatement& s, const std::function<void(std::string_view)>& visit) {
+  const SyntaxNode* const root = s.parsed_tree ? s.parsed_tree->root() : nullptr;
+  if (root == nullptr || root->is(NodeKind::definition)) return for_each_name(s, visit);
+  for (const SyntaxNode& node : s.parsed_tree->nodes()) {
+    const bool is_object = node.is_relation() || node.is(NodeKind::target) || node.is(NodeKind::call);
+    // Functions take the names of tables as texts, which may be in double quotes.
+    const bool is_argument = node.is(NodeKind::column) && node.parent != nullptr && node.parent->is(NodeKind::table_call);
+    if (is_object || is_argument || (node.is(NodeKind::literal) && s.tokens[node.token].kind == TokenKind::string))
+      visit_if_name(s.text, s.tokens[node.token], visit);
+  }
 }
 
 bool may_name(std::string_view sql, std::string_view name) {

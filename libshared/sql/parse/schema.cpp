@@ -158,7 +158,7 @@ size_t SchemaNames::Hash::operator()(std::string_view name) const {
   for (const char c : name) hash = (hash ^ static_cast<unsigned char>(lower(c))) * prime;
   return hash;
 }
-bool SchemaNames::Same::operator()(std::string_view a, std::string_view b) const { return same_name(a, b); }
+bool SchemaNames::Same::operator()(std::string_view a, std::string_view b) const { return a == b || same_name(a, b); }
 
 void SchemaNames::read(const Schema& schema) {
   for (const auto& [id, object] : schema.objects()) objects.emplace(object.name, &object);

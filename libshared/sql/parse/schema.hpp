@@ -39,6 +39,8 @@ struct IndexDescriptor;
 struct ObjectDescriptor;
 struct TableDescriptor;
 struct TriggerDescriptor;
+struct IndexTrees;    // condition/index_trees.hpp
+struct UsedFeatures;  // row/sqlite_versions.cpp
 
 /// Numbers are stored: never reuse.
 enum class ObjectKind : uint8_t {
@@ -192,6 +194,8 @@ struct Index {
   ObjectIdentity identity{};
   std::string collation_version{};  // that has computed its entries (row/collation_versions.hpp); empty: they depend on none
   Decoded<IndexDescriptor> decoded{};
+  Decoded<IndexTrees> trees{};
+  Decoded<UsedFeatures> features{};
 
   bool has_expressions() const;   // in its columns or in WHERE
   /// Keeps entries at all (see above).
@@ -363,6 +367,7 @@ struct SchemaObject {
   /// Release 0.5.0 skips it, and omits it when it writes the object, so it cannot outlast the text that was printed from it.
   std::optional<ObjectRecord> record{};
   Decoded<ObjectDescriptor> decoded{};
+  Decoded<UsedFeatures> features{};
 
   ObjectKind kind() const { return identity.kind; }
   bool operator==(const SchemaObject&) const = default;

@@ -1,5 +1,6 @@
 #include "sql/parse/written_names.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <utility>
 
@@ -7,7 +8,31 @@
 
 namespace ddb::sql {
 
+namespace {
+
+/// Takes a lower-case word, or a name in quotes, from the start of the text. Empty: there is none.
+std::string_view take_plain_part(std::string_view& text) {
+  const auto continues = [](char c) { return (c >= 'a' && c <= 'z') || is_digit(c) || c == '_'; };
+  const bool is_quoted = text.starts_with('"');
+  const size_t end =
+      is_quoted ? text.find('"', 1) : static_cast<size_t>(std::ranges::find_if_not(text, continues) - text.begin());
+  if (end == 0 || end == std::string_view::npos || is_digit(text.front())) return {};
+  const std::string_view part = is_quoted ? text.substr(1, end - 1) : text.substr(0, end);
+  text.remove_prefix(end + (is_quoted ? 1 : 0));
+  return part;
+}
+
+}  // namespace
+
+std::optional<WrittenName> WrittenName::of_plain(std::string_view text) {
+  std::string_view schema, name = take_plain_part(text);
+  if (!name.empty() && text.starts_with('.')) text.remove_prefix(1), schema = std::exchange(name, take_plain_part(text));
+  if (name.empty() || !text.empty()) return std::nullopt;
+  return WrittenName{.schema = std::string{schema}, .name = std::string{name}};
+}
+
 WrittenName WrittenName::of(std::string_view text) {
+  if (auto plain = of_plain(text)) return *std::move(plain);
   WrittenName out;
   Lexer lexer{text, 0};
   Token part, next;

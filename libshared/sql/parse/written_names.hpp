@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,6 +16,8 @@ struct WrittenName {
   std::string rest = {};  // what follows, such as []
 
   static WrittenName of(std::string_view text);
+  /// Reads the usual spellings without the lexer: one or two parts, each in lower case or in quotes. Returns nullopt for any other.
+  static std::optional<WrittenName> of_plain(std::string_view text);
 };
 
 /// The names of a list such as search_path, without their quotes.

@@ -6,6 +6,7 @@
 
 #include "base/assert.hpp"
 #include "sql/parse/possible_names.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/read/text_table.hpp"
 #include "sql/read/view_definition.hpp"
 #include "sql/read/virtual_table.hpp"
@@ -52,14 +53,14 @@ DeclaredRelations::DeclaredRelations(ReadContext& context)
 
 Result<void> DeclaredRelations::before_prepare(std::string_view sql, const ParsedStatement* parsed) {
   if (!has_schema_) return {};
-  declare_named(sql, parsed);
+  if (!sql.empty()) declare_named(sql, parsed);
   return sqlite3_get_autocommit(context_.db) != 0 ? create_missing() : Result<void>{};
 }
 
 void DeclaredRelations::declare_named(std::string_view sql, const ParsedStatement* parsed) {
   if (views_.size() >= context_.schema->objects().size() && tables_.size() >= context_.schema->tables.size()) return;
   const auto visit = [this](std::string_view name) { is_routine_call(name) ? want_all_views() : declare(name); };
-  parsed != nullptr ? for_each_name(*parsed, visit) : for_each_name(sql, visit);
+  parsed != nullptr ? for_each_object_name(*parsed, visit) : for_each_name(sql, visit);
 }
 
 void DeclaredRelations::declare(std::string_view name) {

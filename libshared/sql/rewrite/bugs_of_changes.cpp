@@ -147,7 +147,8 @@ void copy_value(const BugSite& at, Replacements& changes) { wrap_in<"(SELECT _1)
 
 /// A whole one would be copied as an integer.
 bool is_excluded_real(const BugSite& at) {
-  const bool may_be = at.is_temporary && at.node.token > at.node.span.first && at.s.is(at.node.token - 2, "excluded");
+  const bool may_be =
+      at.is_temporary && at.node.token > at.node.span.first && same_name(at.s.name(at.node.token - 2), "excluded");
   const SyntaxNode* const change = may_be && !at.is_translated ? at.enclosing(NodeKind::change) : nullptr;
   if (change == nullptr || !at.names_temporary(*change->child(NodeKind::target))) return false;
   const auto column = at.column_of(*change->child(NodeKind::target), at.s.name(at.node.token));

@@ -76,7 +76,10 @@ int prepare_with_library(sqlite3* db, std::string_view sql, unsigned flags, sqli
 }
 
 Result<void> run_with_library(sqlite3* db, std::string_view sql) {
-  if (auto declared = PrepareHook::run(db, sql); !declared) return declared;
+  return PrepareHook::run(db, sql).and_then([&] { return run_declared(db, sql); });
+}
+
+Result<void> run_declared(sqlite3* db, std::string_view sql) {
   const std::string text{sql};  // SQLite copies a text that does not end with a zero
   for (const char* rest = text.c_str(); *rest != '\0';) {
     sqlite3_stmt* statement = nullptr;

@@ -27,6 +27,8 @@ int prepare_with_library(sqlite3* db, std::string_view sql, unsigned flags, sqli
 
 /// The same for sqlite3_exec(): runs all statements of the text, and discards their rows.
 Result<void> run_with_library(sqlite3* db, std::string_view sql);
+/// Runs statements whose relations the connection has, without its PrepareHook.
+Result<void> run_declared(sqlite3* db, std::string_view sql);
 
 /// Adds what the text calls. ALTER TABLE needs that beforehand: it looks for functions only when it runs.
 void add_called_functions(sqlite3* db, std::string_view sql);

@@ -26,7 +26,7 @@ class PrepareHook {
   PrepareHook(const PrepareHook&) = delete;
   PrepareHook& operator=(const PrepareHook&) = delete;
 
-  /// Calls the connection's hook, if it has one. Any thread.
+  /// Calls the connection's hook, if it has one. With an empty `sql`, that only does its pending work. Any thread.
   static Result<void> run(sqlite3* db, std::string_view sql, const ParsedStatement* parsed = nullptr);
   /// Calls `work`, whose SQL the hook does not see. The body itself runs in this way.
   Result<void> bypass(const std::function<Result<void>()>& work);

@@ -17,6 +17,10 @@
 
 namespace ddb::sql {
 
+struct UsedFeatures {
+  std::vector<SqliteFeature> all;
+};
+
 namespace {
 
 using ClauseKind = TableText::Clause::Kind;
@@ -53,18 +57,25 @@ bool overflows_old_parser(std::string_view sql) {
   return !parsed && parsed.error().cause == Cause::nested_too_deeply;
 }
 
-/// The newest feature of the text that this process lacks.
-std::optional<SqliteFeature> lacking_feature(std::string_view sql, SqliteVersion recorded, TextUsage usage) {
+using KeptFeatures = Decoded<UsedFeatures>;
+
+const std::vector<SqliteFeature>& features_in(std::string_view sql, const KeptFeatures& kept) {
+  return kept.of(sql, [&] { return UsedFeatures{sqlite_features(sql)}; }).all;
+}
+
+/// The newest feature of the text that this process lacks. `kept`: of the index or view that has this text.
+std::optional<SqliteFeature> lacking_feature(std::string_view sql, SqliteVersion recorded, TextUsage usage,
+                                             const KeptFeatures& kept = {}) {
   const SqliteVersion running = running_sqlite();
   if (recorded > std::max(running, newest_listed_sqlite)) return SqliteFeature{recorded, FeatureKind::syntax, "its definition"};
   if (running >= newest_listed_sqlite) return std::nullopt;
   std::optional<SqliteFeature> newest;
   if (running < growing_parser_since && recorded >= growing_parser_since && overflows_old_parser(sql))
     newest = SqliteFeature{growing_parser_since, FeatureKind::syntax, "its deep nesting"};
-  for (SqliteFeature& one : sqlite_features(sql)) {
+  for (const SqliteFeature& one : features_in(sql, kept)) {
     const bool counts = one.kind == FeatureKind::syntax || (one.kind == FeatureKind::function && one.since <= recorded) ||
                         (one.kind == FeatureKind::argument && usage == TextUsage::run);
-    if (counts && one.since > (newest ? newest->since : running)) newest = std::move(one);
+    if (counts && one.since > (newest ? newest->since : running)) newest = one;
   }
   return newest;
 }
@@ -78,8 +89,9 @@ std::string lack_message(std::string_view object, const SqliteFeature& feature) 
                      object, minor_version_text(feature.since), feature.name, sqlite3_libversion());
 }
 
-Result<void> check_features(std::string_view object, std::string_view sql, SqliteVersion recorded, TextUsage usage) {
-  const auto lacking = lacking_feature(sql, recorded, usage);
+Result<void> check_features(std::string_view object, std::string_view sql, SqliteVersion recorded, TextUsage usage,
+                            const KeptFeatures& kept = {}) {
+  const auto lacking = lacking_feature(sql, recorded, usage, kept);
   return lacking ? version_error(lack_message(object, *lacking)) : Result<void>{};
 }
 
@@ -94,7 +106,7 @@ std::string failing_view(const View& view, const std::string& message) {
 }
 
 std::string local_view(const View& view, TextUsage usage) {
-  const auto lacking = lacking_feature(view.sql, view.oldest_sqlite, usage);
+  const auto lacking = lacking_feature(view.sql, view.oldest_sqlite, usage, view.features);
   return lacking ? failing_view(view, lack_message("view " + view.name, *lacking)) : view.sql;
 }
 
@@ -132,7 +144,8 @@ Result<void> check_table_features(const Table& table, std::string_view create, T
 }
 
 Result<void> check_index_features(const Index& index, TextUsage usage) {
-  return index.has_expressions() ? check_features("index " + index.name, index.sql, index.oldest_sqlite, usage) : Result<void>{};
+  if (!index.has_expressions()) return {};
+  return check_features("index " + index.name, index.sql, index.oldest_sqlite, usage, index.features);
 }
 
 }  // namespace
@@ -150,7 +163,7 @@ SqliteVersion oldest_sqlite_for(std::string_view create) {
 }
 
 Result<void> can_evaluate(const View& view) {
-  return check_features("view " + view.name, view.sql, view.oldest_sqlite, TextUsage::run);
+  return check_features("view " + view.name, view.sql, view.oldest_sqlite, TextUsage::run, view.features);
 }
 
 Result<void> can_evaluate(const Table& table) { return check_table_features(table, table.sql, TextUsage::run); }
@@ -160,7 +173,7 @@ Result<void> can_stage(const Table& table, std::string_view create) {
 
 Result<void> can_evaluate(const Index& index) {
   if (auto can = check_index_features(index, TextUsage::run); !can || !index.has_expressions()) return can;
-  for (const SqliteFeature& one : sqlite_features(index.sql)) {  // SV4
+  for (const SqliteFeature& one : features_in(index.sql, index.features)) {  // SV4
     const bool is_built_after = index.oldest_sqlite >= one.since;
     if (one.kind != FeatureKind::changed_result || is_built_after == (running_sqlite() >= one.since)) continue;
     if (is_built_after) return version_error(lack_message("index " + index.name, one));
@@ -183,7 +196,7 @@ Result<void> can_declare(const Table& table) {
 }
 
 Result<void> can_declare(const View& view) {
-  return check_features("view " + view.name, view.sql, view.oldest_sqlite, TextUsage::declared);
+  return check_features("view " + view.name, view.sql, view.oldest_sqlite, TextUsage::declared, view.features);
 }
 
 Result<void> can_declare(const Trigger& trigger) {

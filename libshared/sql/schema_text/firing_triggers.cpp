@@ -6,6 +6,7 @@
 #include "sql/bind/sources.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
+#include "sql/tree/stored_texts.hpp"
 
 namespace ddb::sql {
 
@@ -19,7 +20,8 @@ bool is_fired_by(const Trigger& trigger, RowEvents events) {
 
 /// A body that only appends NEW and OLD to a log does not: the keys of its new rows are checked against the present in any case.
 bool may_read_rows(const Trigger& trigger, const Schema& schema) {
-  const ParsedStatement s = parse_statement(trigger.sql);
+  const StatementPtr parsed = parsed_once(schema, trigger.sql);
+  const ParsedStatement& s = *parsed;
   const auto step_reads = [&](TokenSpan span) {
     const Head step = parse_head(s, span);
     if (step.kind != StatementKind::insert) return step.kind != StatementKind::select;

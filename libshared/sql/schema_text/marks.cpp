@@ -6,20 +6,33 @@
 
 namespace ddb::sql {
 
+namespace {
+
+/// `gap`: what stands between two tokens.
+void add_comments_of_gap(std::string_view gap, std::vector<std::string_view>& out) {
+  for (size_t begin = 0; (begin = gap.find_first_of("/-")) != std::string_view::npos;) {
+    gap.remove_prefix(begin);
+    const std::string_view close = gap.front() == '/' ? "*/" : "\n";
+    const size_t end = gap.find(close, 2);
+    if (end == std::string_view::npos) break;
+    if (gap.front() == '/') out.push_back(gap.substr(0, end + close.size()));
+    gap.remove_prefix(end + close.size());
+  }
+}
+
+std::optional<std::string_view> text_of_mark(std::string_view comment, std::string_view begin) {
+  if (!comment.ends_with(mark_end)) return std::nullopt;
+  return comment.substr(begin.size(), std::max(comment.size() - mark_end.size(), begin.size()) - begin.size());
+}
+
+}  // namespace
+
 std::vector<std::string_view> comments_in(std::string_view sql) {
   std::vector<std::string_view> out;
   size_t behind = 0;
   for (const Token& token : tokenize(sql)) {
-    std::string_view gap = sql.substr(behind, token.offset - behind);
+    add_comments_of_gap(sql.substr(behind, token.offset - behind), out);
     behind = token.end();
-    for (size_t begin = 0; (begin = gap.find_first_of("/-")) != std::string_view::npos;) {
-      gap.remove_prefix(begin);
-      const std::string_view close = gap.front() == '/' ? "*/" : "\n";
-      const size_t end = gap.find(close, 2);
-      if (end == std::string_view::npos) break;
-      if (gap.front() == '/') out.push_back(gap.substr(0, end + close.size()));
-      gap.remove_prefix(end + close.size());
-    }
   }
   return out;
 }
@@ -32,9 +45,14 @@ std::string_view find_mark(std::string_view sql, std::string_view mark) {
 }
 
 std::optional<std::string_view> mark_text(std::string_view sql, std::string_view begin) {
-  const std::string_view comment = find_mark(sql, begin);
-  if (!comment.ends_with(mark_end)) return std::nullopt;
-  return comment.substr(begin.size(), std::max(comment.size() - mark_end.size(), begin.size()) - begin.size());
+  return text_of_mark(find_mark(sql, begin), begin);
+}
+
+std::optional<std::string_view> mark_text_behind(const ParsedStatement& s, size_t token, std::string_view begin) {
+  std::vector<std::string_view> comments;
+  add_comments_of_gap(gap_behind(s, token), comments);
+  const auto found = std::ranges::find_if(comments, [&](std::string_view comment) { return comment.starts_with(begin); });
+  return found == comments.end() ? std::nullopt : text_of_mark(*found, begin);
 }
 
 std::string_view gap_behind(const ParsedStatement& s, size_t token) {

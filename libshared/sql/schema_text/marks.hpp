@@ -84,6 +84,8 @@ std::string_view find_mark(std::string_view sql, std::string_view mark);
 inline bool has_mark(std::string_view sql, std::string_view mark) { return !find_mark(sql, mark).empty(); }
 /// What stands between `begin` and `mark_end`, still escaped; nullopt: there is no such mark.
 std::optional<std::string_view> mark_text(std::string_view sql, std::string_view begin);
+/// Returns mark_text() of the comments between a token and the next.
+std::optional<std::string_view> mark_text_behind(const ParsedStatement& s, size_t token, std::string_view begin);
 /// The spaces and comments between a token and the next one; empty if either is missing.
 std::string_view gap_behind(const ParsedStatement& s, size_t token);
 /// The statement with this mark in that gap, in place of an earlier one. An empty text removes the mark.

@@ -15,7 +15,7 @@ std::string ViewPaths::add(ViewPath path) {
 }
 
 const ViewPath* ViewPaths::behind(const ParsedStatement& s, size_t name) const {
-  const std::string_view digits = mark_text(gap_behind(s, name), view_path_begin).value_or("");
+  const std::string_view digits = mark_text_behind(s, name, view_path_begin).value_or("");
   size_t number = all.size();
   std::from_chars(digits.data(), digits.data() + digits.size(), number);
   if (number >= all.size() || (all[number].is_for_target && name + 1 != explained_head(s).dml.target.last)) return nullptr;

@@ -99,7 +99,7 @@ StatementPtr StatementWriter::statement() && {
   if (!has_tree()) return parse_owned(std::move(text_));
   const auto owned = std::make_shared<OwnedStatement>(std::move(text_));
   ParsedStatement& s = owned->parsed;
-  s = {.text = owned->text, .tokens = std::move(tokens_), .tail = owned->text.size(), .head = {}};
+  s.text = owned->text, s.tokens = std::move(tokens_), s.tail = owned->text.size();
   s.head = parse_head(s, s.all());
   s.parsed_tree = std::make_shared<const SyntaxTree>(s, std::move(nodes_));
   if (written_statement_observer != nullptr) written_statement_observer(s);

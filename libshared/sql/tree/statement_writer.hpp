@@ -49,6 +49,7 @@ class StatementWriter {
   void close(Start start, const SyntaxNode& shape);
 
   size_t bytes() const { return text_.size(); }
+  bool makes_tree() const { return makes_tree_; }
   /// False if it is not to make one, has written opaque SQL, or has a tree that is too high for the parser.
   bool has_tree() const { return makes_tree_ && !nodes_.empty() && nodes_.back().height <= tree_height_max; }
   /// Without a tree, the lexer reads the text.

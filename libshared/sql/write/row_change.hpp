@@ -4,83 +4,96 @@
 //                                           UPDATE t SET a = ?1 WHERE rowid = ?2
 #pragma once
 
-#include <optional>
+#include <map>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
-#include "sql/parse/head.hpp"
+#include "sql/tree/printed_statement.hpp"
 #include "sql/write/program_triggers.hpp"
 
 namespace ddb::sql {
 
-/// Only texts, so it outlasts a change of the schema that leaves its relation as it is. A place is an index of `columns`, or their
-/// number for the rowid.
-struct RowChange {
+/// It does not refer to the schema, so it outlasts a change that leaves its relation as it is. A place is an index of `columns`, or
+/// their number for the rowid. Not thread-safe.
+class RowChange {
+ public:
   enum class Target : uint8_t { table, temporary, view };
+  /// How `source` gives the rows of an UPDATE or DELETE.
+  enum class Order : uint8_t {
+    as_found,
+    as_on_stage,
+    /// The same, but all rows are found first, and the new values of each are computed only when the query is stepped to it. As on
+    /// the stage, a subquery then sees the rows that are written so far, and runs once if it does not depend on the row.
+    with_late_values,
+  };
 
   /// `s` has been prepared without an error. `table`: of Target::table, whose stage exists.
-  static SqlResult<RowChange> of(const ParsedStatement& s, Target target, const Table* table, sqlite3* db);
-  /// Makes `source` find and sort all rows of an UPDATE first, and compute the new values of each only when it is stepped to it.
-  /// As on the stage, a subquery then sees the rows that are written so far, and runs once if it does not depend on the row.
-  void compute_values_late(const ParsedStatement& s);
+  static SqlResult<RowChange> of(const ParsedStatement& s, Target target, const Table* table, sqlite3* db,
+                                 Order order = Order::as_found);
 
-  /// Statements for one row. Their parameters are those of the original up to `parameters`, then one for each place, then those of
-  /// `identity`.
-  std::string insert_text(std::span<const size_t> places) const;
-  std::string update_text(std::span<const size_t> places) const;
-  std::string delete_text() const;
-  /// Queries of `late_returning` and of `late_update`. Their parameters are those of the original, then these values: a row by places,
-  /// and for the second one the proposed row behind it. The second passes the new values to "$keep"().
-  std::string returning_query(std::span<const Value> row) const;
-  std::string update_query(std::span<const Value> rows) const;
+  // The statements for one row. A result is valid until the next call of one of these three functions.
+
+  /// Writes the values at these places. Its parameters are those of the original up to `parameters`, then one for each place, then
+  /// those of `identity`.
+  const PrintedStatement& write(Event kind, std::span<const size_t> places) const;
+  /// Computes RETURNING. Its parameters are those of the original, then the row by places.
+  const PrintedStatement& returning_query(std::span<const Value> row) const;
+  /// Passes the new values of DO UPDATE to "$keep"(). It takes the proposed row behind the stored one.
+  const PrintedStatement& update_query(std::span<const Value> rows) const;
+
   /// The number of values in a row of `source`, or of a conflict, before the assigned ones.
   size_t found_width() const { return identity.size() + columns.size(); }
+  void drop_trees() const;
 
   Target target = Target::table;
   Event event = Event::insert;
-  std::string relation = {};
+  std::string relation;
+  std::string alias;
   uint64_t table = 0;    // of Target::table
   uint64_t version = 0;  // the same
-  std::vector<Column> columns = {};
-  std::string rowid = {};                  // its name; empty: it has none
-  std::vector<std::string> identity = {};  // the columns that find one row
-  std::string order = {};                  // of the rows on the stage, for ORDER BY
+  std::vector<Column> columns;
+  std::string rowid;                  // its name; empty: it has none
+  std::vector<std::string> identity;  // the columns that find one row
 
   /// INSERT: the values of `given`. Otherwise identity, all columns, those values, and of a stored table the row's key and value.
-  std::string source = {};
-  std::vector<size_t> given = {};
+  PrintedStatement source;
+  std::vector<size_t> given;
   /// The same of one stored row, without the values if there is a join. Its parameters are those of the original, then those of `identity`.
-  std::string source_again = {};
+  PrintedStatement source_again;
   bool repeats_rows = false;  // a join may find a row twice
   bool has_late_values = false;
   /// A query of one row: the DEFAULTs of `defaulted`.
-  std::string defaults = {};
-  std::vector<size_t> defaulted = {};
-  /// What DO UPDATE assigns. It writes nothing, but passes the row in the way to "$keep"(), and then the new values or, if there is a
-  /// `late_update`, the proposed row.
-  std::vector<size_t> upserted = {};
+  std::string defaults;
+  std::vector<size_t> defaulted;
+  /// What DO UPDATE assigns. It writes nothing, but passes the row in the way to "$keep"(), and then the new values or, with
+  /// `has_late_update`, the proposed row.
+  std::vector<size_t> upserted;
   /// For each assigned value. Unless it is zero, the value is NULL or an encoded row with so many values from there on, so that the
   /// query of SET (a, b) = (SELECT ...) runs once.
-  std::vector<size_t> shared_by = {};
+  std::vector<size_t> shared_by;
 
-  std::string with = {};
-  std::string policy = {};  // " OR IGNORE"
-  std::string name = {};    // with its schema and alias
-  std::string upsert = {};
-  std::string returning = {};
-  /// What may call a function that writes runs between the statements (RT2). Then `returning` gives the row by places.
-  std::string late_returning = {};  // also of a view
-  std::string late_update = {};     // the new values of DO UPDATE
-  std::string late_condition = {};  // its WHERE
-  std::string alias = {};
+  /// The change without what chooses its rows. The statements for one row take their clauses from it.
+  PrintedStatement form;
+  std::string policy;  // " OR IGNORE"
+  bool has_returning = false;
+  /// RETURNING and DO UPDATE are late if they may call a function that writes. They then run between the statements (RT2), by
+  /// returning_query() and update_query().
+  bool has_late_returning = false;  // also of a view; write() then returns the row by places
+  bool has_late_update = false;
   size_t parameters = 0;
+
+ private:
+  enum class Use : uint8_t { insert, update, erase, returning, late_update };
+
+  /// `shape`: all that the statement depends on.
+  const PrintedStatement& made_once(Use use, std::vector<size_t> shape, const auto& make) const;
+
+  mutable std::map<std::pair<Use, std::vector<size_t>>, PrintedStatement> made_;
 };
 
 /// The columns that the UPDATE, or the DO UPDATE of the INSERT, assigns; nullptr: it does neither.
 Assigned assigned_by(const ParsedStatement& s);
-
-/// An expression that passes the values to "$keep"(), and is false.
-std::string kept_values(std::span<const std::string> values);
 
 }  // namespace ddb::sql

@@ -384,7 +384,7 @@ Result<void> Stages::begin_run(bool claims, bool foreign_keys) {
   claims_ = claims;
   foreign_keys_on_ = foreign_keys;
   nested_ = sqlite3_get_autocommit(db_) == 0;
-  if (nested_) return run_once("SAVEPOINT \"$run\"");
+  if (nested_) return run_declared(db_, "SAVEPOINT \"$run\"");
   for (Query* query : {&begin_, &rollback_}) {
     if (*query) continue;
     auto prepared = Query::prepare(db_, query == &begin_ ? "BEGIN" : "ROLLBACK", true);
@@ -428,7 +428,7 @@ bool Stages::end_run() {
   if (!rolled_back) {
     const auto empty = [&] {
       if (keeps_temporary_ && nested_) return empty_stages();
-      return nested_ ? run_once("ROLLBACK TO \"$run\"; RELEASE \"$run\"") : rollback_.run();
+      return nested_ ? run_declared(db_, "ROLLBACK TO \"$run\"; RELEASE \"$run\"") : rollback_.run();
     };
     auto emptied = empty();
     if (!emptied)

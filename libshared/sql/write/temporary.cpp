@@ -7,6 +7,7 @@
 #include "base/assert.hpp"
 #include "sql/bind/effects.hpp"
 #include "sql/parse/schema.hpp"
+#include "sql/row/prepare_hook.hpp"
 #include "sql/row/query.hpp"
 
 namespace ddb::sql {
@@ -22,10 +23,12 @@ std::string savepoint_name(std::string_view name) { return quote_name(std::strin
 
 bool Temporary::owns(std::string_view schema, std::string_view name) const {
   if (!schema.empty() || !used_) return is_temp(schema);
-  const auto query = Query::prepare(db_, "SELECT 1 FROM temp.sqlite_schema WHERE name = ?1 COLLATE NOCASE");
-  if (!query) return false;
-  query->bind(1, ValueView{name});
-  return query->step() == SQLITE_ROW;
+  constexpr std::string_view find = "SELECT 1 FROM temp.sqlite_schema WHERE name = ?1 COLLATE NOCASE";
+  if (!find_name_) find_name_ = Query::prepare_declared(db_, find, true).value_or(Query{});
+  if (!find_name_) return false;
+  const ResetGuard reset{find_name_};
+  find_name_.bind(1, ValueView{name});
+  return find_name_.step() == SQLITE_ROW;
 }
 
 bool Temporary::has_view(std::string_view name) const { return owns({}, name) && text_of(name).empty(); }
@@ -43,7 +46,9 @@ bool Temporary::owns(const ParsedStatement& ddl) const {
 }
 
 Result<void> Temporary::run(const std::string& sql) const {
-  const auto query = Query::prepare(db_, sql);
+  // Pending views are created now, because that is impossible within a transaction.
+  if (auto declared = PrepareHook::run(db_, {}); !declared) return declared;
+  const auto query = Query::prepare_declared(db_, sql);
   if (!query) return std::unexpected(query.error());
   return query->run();
 }
@@ -87,12 +92,12 @@ std::string Temporary::text_of_view(std::string_view view) const {
 }
 
 bool Temporary::has_view() const {
-  const auto query = used_ ? Query::prepare(db_, "SELECT 1 FROM temp.sqlite_schema WHERE type = 'view'") : Query{};
+  const auto query = used_ ? Query::prepare_declared(db_, "SELECT 1 FROM temp.sqlite_schema WHERE type = 'view'") : Query{};
   return query && *query && query->step() == SQLITE_ROW;
 }
 
 bool Temporary::calls_routine() const {
-  const auto query = used_ ? Query::prepare(db_, "SELECT sql FROM temp.sqlite_schema WHERE sql IS NOT NULL") : Query{};
+  const auto query = used_ ? Query::prepare_declared(db_, "SELECT sql FROM temp.sqlite_schema WHERE sql IS NOT NULL") : Query{};
   while (query && *query && query->step() == SQLITE_ROW)
     if (sql::calls_routine(query->text(0))) return true;
   return false;

@@ -13,6 +13,7 @@
 #include "base/result.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/parse/savepoints.hpp"
+#include "sql/row/query.hpp"
 #include "sql/write/temporary_triggers.hpp"
 
 struct sqlite3;
@@ -69,10 +70,12 @@ class Temporary {
   bool end(bool keep);
 
  private:
+  /// `sql` must name no stored table or view.
   Result<void> run(const std::string& sql) const;
 
   sqlite3* db_;
   TemporaryTriggers triggers_;
+  mutable Query find_name_;  // each new statement asks for its relations several times
   bool used_ = false;
   uint64_t uses_ = 0;
   bool active_ = false;   // a transaction of the connection runs

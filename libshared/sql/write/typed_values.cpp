@@ -67,8 +67,8 @@ class ValueWrapper {
   /// `a = excluded.a` is converted already, and upserts of that form need fewer requests.
   bool takes_proposed(const AssignmentParts& term) const {
     const SyntaxNode& value = term.value;
-    return value.is(NodeKind::column) && value.token == value.span.first + 2 && s_.is(value.span.first, "excluded") &&
-           same_name(s_.name(value.token), term.columns.front());
+    return value.is(NodeKind::column) && value.token == value.span.first + 2 &&
+           same_name(s_.name(value.span.first), "excluded") && same_name(s_.name(value.token), term.columns.front());
   }
 
   void wrap_source(const DmlHead& head, const ChangeClauses& clauses) {

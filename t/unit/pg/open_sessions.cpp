@@ -235,6 +235,32 @@ TEST_CASE("a temporary view follows the columns that another session renames") {
   CHECK(rows(second, "SELECT a, b FROM whole") == "x|2");
 }
 
+TEST_CASE("a trigger shows the columns of UPDATE OF as a client in SQLite's dialect has renamed them") {
+  Talk talk;
+  REQUIRE(does(talk,
+               "CREATE TABLE t (a int, b int); CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';"
+               "CREATE TRIGGER g BEFORE INSERT OR UPDATE OF a, b ON t FOR EACH ROW EXECUTE FUNCTION f()"));
+  REQUIRE(talk.memory.session()->execute("ALTER TABLE t RENAME b TO \"New\""));
+  CHECK(rows(talk, "SELECT pg_get_triggerdef(oid) FROM pg_trigger") ==
+        "CREATE TRIGGER g BEFORE INSERT OR UPDATE OF a, \"New\" ON public.t FOR EACH ROW EXECUTE FUNCTION f()");
+  CHECK(rows(talk, "SELECT event_object_column FROM information_schema.triggered_update_columns") == "a New");
+}
+
+TEST_CASE("a view that names a table's stand-in reads nothing, also after a policy has used that view") {
+  Talk talk;
+  REQUIRE(does(talk,
+               "CREATE ROLE clerk; GRANT CREATE ON SCHEMA public TO clerk; SET ROLE clerk; CREATE VIEW below AS SELECT 1 AS a;"
+               "CREATE VIEW v AS SELECT a FROM below; CREATE TABLE m (a int); ALTER TABLE m ENABLE ROW LEVEL SECURITY;"
+               "ALTER TABLE m FORCE ROW LEVEL SECURITY; CREATE POLICY p ON m USING (EXISTS (SELECT 1 FROM v)); RESET ROLE"));
+  for (const char* const statement : {"DROP VIEW below", "CREATE VIEW below AS SELECT a FROM \"t$n\""})
+    REQUIRE(talk.memory.session()->execute(statement));
+  REQUIRE(does(talk,
+               "ALTER VIEW below OWNER TO clerk; CREATE TABLE t (a int); INSERT INTO t VALUES (1); GRANT SELECT ON t TO clerk;"
+               "ALTER TABLE t ENABLE ROW LEVEL SECURITY; SET ROLE clerk"));
+  CHECK(rows(talk, "SELECT m.a FROM t RIGHT JOIN m ON true").starts_with("E "));
+  CHECK(rows(talk, "SELECT * FROM v").starts_with("E "));
+}
+
 TEST_CASE("K13: a statement is translated again if the schema changes before it has had an effect") {
   Talk first, second{first};
   REQUIRE(

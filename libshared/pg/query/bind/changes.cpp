@@ -24,6 +24,7 @@
 #include "pg/query/tree/walk.hpp"
 #include "sql/numbering/sequence.hpp"
 #include "sql/rewrite/rewriter.hpp"
+#include "sql/tree/stored_texts.hpp"
 
 namespace ddb::pg::queries {
 
@@ -256,8 +257,8 @@ void bind_returning(Binder& binder, const Node& node, Select& select, Scope& sco
 }  // namespace
 
 bool has_trigger_before_insert(const sql::Schema& schema, const sql::Table& table) {
-  return std::ranges::any_of(schema.triggers_and_rules_of(table.name), [](const sql::Trigger* one) {
-    const sql::TriggerHead head = sql::parse_trigger(sql::parse_statement(one->sql));
+  return std::ranges::any_of(schema.triggers_and_rules_of(table.name), [&](const sql::Trigger* one) {
+    const sql::TriggerHead head = sql::parse_trigger(*sql::parsed_once(schema, one->sql));
     return head.is_before && head.event == sql::StatementKind::insert;
   });
 }

@@ -4,6 +4,7 @@
 #include "pg/type/name_resolver.hpp"
 #include "pg/type/namespaces.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/parse/written_names.hpp"
 #include "sql/schema_text/sequence_text.hpp"
 
 namespace ddb::pg::queries {
@@ -19,11 +20,15 @@ std::string Context::stored_name(std::string_view space, std::string_view name) 
 
 std::string Context::stored_text(std::string_view text) const {
   if (path.empty() && !text.contains('.')) return std::string{text};
-  const sql::ParsedStatement s = sql::parse_statement(text);
-  const bool qualified = s.tokens.size() == 3 && s.symbol(1, ".");
-  if (!qualified && s.tokens.size() != 1) return std::string{text};
-  const std::string name = s.name(s.tokens.size() - 1);
-  const std::string found = stored_name(qualified ? s.name(0) : "", text.ends_with('"') ? name : sql::to_lower(name));
+  auto written = sql::WrittenName::of_plain(text);
+  if (!written) {
+    const sql::ParsedStatement s = sql::parse_statement(text);
+    const bool qualified = s.tokens.size() == 3 && s.symbol(1, ".");
+    if (!qualified && s.tokens.size() != 1) return std::string{text};
+    written = {.schema = qualified ? s.name(0) : "", .name = s.name(s.tokens.size() - 1)};
+  }
+  const std::string& name = written->name;
+  const std::string found = stored_name(written->schema, text.ends_with('"') ? name : sql::to_lower(name));
   if (const sql::Table* const own = schema.find_table(found);
       own != nullptr && own->id >= temporary_ids && sql::Sequence::of(*own))
     return sql::quote_name(found);

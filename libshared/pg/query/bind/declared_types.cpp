@@ -180,7 +180,7 @@ std::vector<std::string> type_definitions(const sql::Schema& schema, const Calle
         schema.find_type(type.domain.empty() ? made_type(schema, type.oid).value_or(MadeType{}).name : type.domain);
     if (object == nullptr || std::ranges::count(out, object->sql) > 0) continue;
     out.push_back(object->sql);
-    if (const auto* const domain = sql::object_as<sql::DomainDescriptor>(*object)) types.emplace_back(domain->base_type());
+    if (const auto* const domain = sql::object_as<sql::DomainDescriptor>(*object)) types.emplace_back(base_type_of(*domain));
     if (const auto* const record = sql::object_as<sql::CompositeDescriptor>(*object))
       for (const auto& attribute : record->attributes) types.push_back(attribute.type);
   }

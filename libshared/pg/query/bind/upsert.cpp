@@ -12,6 +12,7 @@
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/null_keys.hpp"
 #include "pg/query/tree/walk.hpp"
+#include "sql/condition/index_trees.hpp"
 #include "sql/schema_text/stored_names.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
 
@@ -20,8 +21,8 @@ namespace ddb::pg::queries {
 namespace {
 
 Upsert upsert_by(const sql::Table& table, const sql::Index& index) {
-  Upsert out{.keys = key_values(table, index.columns)};
-  if (!index.where.empty()) out.index_where = stored_expression(index.where);
+  Upsert out{.keys = key_values(table, index)};
+  if (!index.where.empty()) out.index_where = stored_expression(sql::trees_of(index).where);
   return out;
 }
 

@@ -43,6 +43,9 @@ Precedence precedence_of(Operator symbol) {
   return symbol < Operator::concatenate ? Precedence::products : Precedence::concatenation;
 }
 
+/// nullptr: the node of Op::stored has only a text.
+const sql::SyntaxNode* stored_root(const Value& value) { return value.parsed ? value.parsed->tree().root() : nullptr; }
+
 Precedence precedence_of(const Value& value) {
   switch (value.op) {
     case Op::number: return value.literal.starts_with('-') ? Precedence::sign : Precedence::atom;
@@ -51,6 +54,9 @@ Precedence precedence_of(const Value& value) {
     case Op::between:
     case Op::in: return Precedence::equality;
     case Op::collate: return Precedence::collation;
+    case Op::stored:
+      return stored_root(value) == nullptr || stored_root(value)->loosest == Precedence::atom ? Precedence::atom
+                                                                                              : Precedence::none;
     default: return Precedence::atom;
   }
 }
@@ -59,12 +65,18 @@ bool has_right_join(const From& from) {
   return from.shape == From::Shape::join && (from.join >= From::Join::right || has_right_join(*from.left));
 }
 
-std::string literal_of(const codec::Value& value) {
-  if (const auto* integer = std::get_if<int64_t>(&value)) return fmt::format("{}", *integer);
-  if (const auto* text = std::get_if<std::string>(&value)) return sql::quote_text(*text);
-  if (const auto* real = std::get_if<double>(&value))
-    return std::isfinite(*real) ? fmt::format("{:.17e}", *real) : fmt::format("pg_float8('{}')", *real);
-  return codec::is_null(codec::to_view(value)) ? "NULL" : sql::shown(value);
+Value literal_of(const codec::Value& value) {
+  if (const auto* integer = std::get_if<int64_t>(&value)) return integer_constant(*integer);
+  if (const auto* text = std::get_if<std::string>(&value)) return text_constant(*text);
+  if (const auto* blob = std::get_if<codec::Blob>(&value)) return blob_constant(to_hex(blob->bytes));
+  const auto* const real = std::get_if<double>(&value);
+  if (real == nullptr) return null_value();
+  if (std::isfinite(*real)) return number_constant(fmt::format("{:.17e}", *real), oid::float8);
+  return call("pg_float8", oid::float8, {text_constant(fmt::format("{}", *real))});
+}
+
+sql::StatementPtr statement_of(Printed printed) {
+  return printed.statement ? std::move(printed.statement) : sql::parse_owned(std::move(printed.sql));
 }
 
 /// A value where only operators that bind at least so strongly may stand. SQLite's parser takes only 100 levels, so there are no
@@ -94,10 +106,13 @@ class Printer {
 
   Printed of_list(std::span<const Value> items) { return list("", items), of(); }
 
-  PrintedPart part(const Select& select, size_t place) {
-    put(place > 0 ? ", " : select.recursive ? "WITH RECURSIVE " : "WITH ");
-    head(select.with[place]);
-    return {.head = of().sql, .body = of(*select.with[place].query).sql};
+  Printed behind(std::span<const PrintedPart> parts, const sql::ParsedStatement& statement) {
+    const Start start = writer_.open();
+    for (std::string_view before = parts.front().is_recursive ? "WITH RECURSIVE " : "WITH "; const PrintedPart& part : parts)
+      put(std::exchange(before, ", ")), common_table(part.head, part);
+    close(start, NodeKind::with), put(" ");
+    embed(statement, start);
+    return of();
   }
 
  private:
@@ -196,13 +211,11 @@ class Printer {
     switch (value.op) {
       case Op::null: return literal(TokenKind::word, "NULL");
       case Op::number: return number(value.literal);
-      case Op::stored:
-        for (const Value& piece : operands) put(Tight{piece});
-        return writer_.opaque(value.literal);
+      case Op::stored: return stored(value);
       case Op::text: return literal(TokenKind::string, sql::quote_text(value.literal));
       case Op::blob: return literal(TokenKind::blob, "x'" + value.literal + "'");
       case Op::parameter: return note_parameter(value), literal(TokenKind::parameter, "?" + std::to_string(value.number));
-      case Op::items: return note_parameter(value), writer_.opaque(value.literal);
+      case Op::items: return note_parameter(value), out_.parameters_ascend = false, writer_.opaque(value.literal);
       case Op::column: return qualifier(value), close(start, NodeKind::column, name(value.name));
       case Op::star: return qualifier(value), put("*");
       case Op::keyword: return literal(TokenKind::word, value.name);
@@ -224,7 +237,19 @@ class Printer {
 
   static Tight compared(const Value& value) { return {value, Precedence::bits}; }
 
-  void note_parameter(const Value& value) { out_.parameters = std::max(out_.parameters, static_cast<size_t>(value.number)); }
+  void note_parameter(const Value& value) {
+    out_.parameters_ascend &= value.place() == out_.parameters + 1;
+    out_.parameters = std::max(out_.parameters, value.place());
+  }
+
+  void stored(const Value& value) {
+    for (const Value& piece : value.operands) put(Tight{piece});
+    const sql::SyntaxNode* const root = stored_root(value);
+    // A definition is printed without a tree, and keeps the comments at both ends of the text, which a copy of the root lacks.
+    if (root == nullptr || !root->is_expression() || !writer_.makes_tree()) return writer_.opaque(value.literal);
+    writer_.copy(*value.parsed, root->span, nullptr);
+  }
+
   void type_name(std::string_view type) { is_word(type) ? void(writer_.token(TokenKind::word, type)) : writer_.opaque(type); }
   void subquery(const Select& select) { node(NodeKind::subquery, "(", select, ")"); }
 
@@ -232,6 +257,7 @@ class Printer {
     const Start start = writer_.open();
     if (text.starts_with('-'))
       return put("-"), number(text.substr(1)), close(start, NodeKind::unary, start.token, Precedence::sign);
+    if (text == "TRUE" || text == "FALSE") return literal(TokenKind::word, text);
     if (text.empty() || text.find_first_not_of("0123456789.eE+-") != std::string_view::npos || text.front() == '+')
       return writer_.opaque(text);
     literal(std::ranges::all_of(text, sql::is_digit) ? TokenKind::integer : TokenKind::real, text);
@@ -413,16 +439,40 @@ class Printer {
     for (std::string_view before = select.recursive ? "WITH RECURSIVE " : "WITH "; const Common& part : select.with) {
       put(std::exchange(before, ", "));
       if (part.query->change) writer_.opaque({});  // SQLite never sees it there
-      const Start own = writer_.open();
-      head(part), put("(", *part.query, ")"), close(own, NodeKind::common_table, own.token);
+      common_table(part, *part.query);
     }
     close(start, NodeKind::with);
   }
 
-  void head(const Common& part) {
-    name(part.id);
-    if (!part.columns.empty()) names(part.columns | std::views::transform(&NamedKind::name));
-    put(" AS ", word_for(part.storage, {"", "MATERIALIZED ", "NOT MATERIALIZED "}));
+  void common_table(const Common& head, const auto& body) {
+    const Start start = writer_.open();
+    name(head.id);
+    if (!head.columns.empty()) names(head.columns | std::views::transform(&NamedKind::name));
+    put(" AS ", word_for(head.storage, {"", "MATERIALIZED ", "NOT MATERIALIZED "}), "(", body, ")");
+    close(start, NodeKind::common_table, start.token);
+  }
+
+  void add(const PrintedPart& part) {
+    const Start start = writer_.open();
+    if (!part.body.empty()) return embed(*part.body.parsed(), start);
+    if (part.rows.empty() || part.columns == 0) {
+      Select none = select_of(std::vector<Value>(part.columns, null_value()));
+      none.where = integer_constant(0);
+      return put(none);
+    }
+    for (std::string_view before = "VALUES "; const auto& cells : part.rows)
+      put(std::exchange(before, ", ")), row(std::vector{std::from_range, cells | std::views::transform(literal_of)});
+    close(start, NodeKind::values), close(start, NodeKind::query);
+  }
+
+  /// Copies a statement that was printed before, with the marks at its end. A WITH that was written since `start` becomes a child of its root.
+  void embed(const sql::ParsedStatement& s, Start start) {
+    const sql::SyntaxNode* const root = s.tree().root();
+    if (root == nullptr) return writer_.opaque(s.text);
+    const size_t first = writer_.open().token;
+    writer_.copy(s, root->span, root);
+    close(start, root->kind, first + root->token);
+    writer_.gap(s.text.substr(s.tokens.back().end()));
   }
 
   void plain(const Select& select, bool is_inner) {
@@ -601,6 +651,10 @@ Printed print(const Select& statement, const Slots& slots, bool is_view) {
 
 Printed print_with_tree(const Select& statement, const Slots& slots) { return Printer{&slots, true}.of(Outermost{statement}); }
 
+sql::StatementPtr print_statement(const Select& statement, const Slots& slots) {
+  return statement_of(print_with_tree(statement, slots));
+}
+
 std::string print(const Value& value) { return Printer{}.of(value).sql; }
 
 std::string print_operand(const Value& value) { return Printer{}.of(Tight{value}).sql; }
@@ -619,25 +673,13 @@ std::string sql_name(std::string_view name) {
 }
 
 PrintedPart print_part(const Select& statement, size_t place, const Slots& slots) {
-  return Printer{&slots}.part(statement, place);
+  Common head = statement.with[place];
+  const sql::PrintedStatement body{statement_of(Printer{&slots, true}.of(*std::exchange(head.query, nullptr)))};
+  return {.head = std::move(head), .is_recursive = statement.recursive, .body = body};
 }
 
-std::string print_behind(std::span<const PrintedPart> parts, std::string_view statement) {
-  std::string out;
-  for (const PrintedPart& part : parts) out.append(part.head).append("(").append(part.body).append(")");
-  return out.append(parts.empty() ? "" : " ").append(statement);
-}
-
-std::string print_rows(std::span<const std::vector<codec::Value>> rows, size_t columns) {
-  if (rows.empty() || columns == 0) {
-    Select none = select_of(std::vector<Value>(columns, null_value()));
-    none.where = integer_constant(0);
-    return print(none).sql;
-  }
-  std::string out;
-  for (const auto& row : rows)
-    out += fmt::format("{}({})", out.empty() ? "VALUES " : ", ", fmt::join(row | std::views::transform(literal_of), ", "));
-  return out;
+sql::StatementPtr print_behind(std::span<const PrintedPart> parts, const sql::StatementPtr& statement) {
+  return parts.empty() ? statement : statement_of(Printer{nullptr, true}.behind(parts, *statement));
 }
 
 }  // namespace ddb::pg::queries

@@ -15,6 +15,7 @@
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema_text/default_text.hpp"
 #include "sql/schema_text/row_security.hpp"
+#include "sql/tree/stored_texts.hpp"
 
 namespace ddb::pg::queries {
 
@@ -134,12 +135,13 @@ Value rewrite_default(const Rewriter& rewriter, const Value& bound) {
   const sql::Schema& schema = rewriter.context.schema;
   const sql::Table& table = schema.tables.at(bound.kind.table);
   const sql::Column& column = *stored_column(schema, bound.kind);
-  if (bound.draws_key()) return stored_expression(nextval_text(sql::key_sequence_name(schema, table)), bound.kind);
+  const auto stored = [&](const std::string& text) { return stored_expression(sql::parsed_once(schema, text), bound.kind); };
+  if (bound.draws_key()) return stored(nextval_text(sql::key_sequence_name(schema, table)));
   if (column.default_sql.empty()) return null_value(bound.kind);
-  if (std::string moment = own_moment(column); !moment.empty()) return stored_expression(std::move(moment), bound.kind);
+  if (const std::string moment = own_moment(column); !moment.empty()) return stored(moment);
   const auto literal = sql::DefaultLiteral::decode(column.default_sql);
   const auto typed = literal.kind == sql::DefaultLiteral::Kind::text ? typed_default(column.type, literal.text) : std::nullopt;
-  return stored_expression(typed ? *typed : sql::runnable_default(table, column), bound.kind);
+  return stored(typed ? *typed : sql::runnable_default(table, column));
 }
 
 }  // namespace ddb::pg::queries

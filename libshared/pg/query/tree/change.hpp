@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "pg/query/tree/select.hpp"
+#include "sql/tree/statement_writer.hpp"
 
 namespace ddb::pg::queries {
 
@@ -55,9 +56,11 @@ struct Merge {
   Value seen = {};               // packs the columns of the table that the query reads
 };
 
-/// Returns the parts of a primary key or of an index, as this source has them.
+/// Returns the parts of a primary key, as this source has them.
 std::vector<Value> key_values(const sql::Table& table, const std::vector<sql::KeyColumn>& key, const SourceId& source = {});
+/// Returns the columns and expressions of an index.
+std::vector<Value> key_values(const sql::Table& table, const sql::Index& index);
 /// Returns a node of Op::stored, with the effects of its calls.
-Value stored_expression(std::string sql, Kind kind = {});
+Value stored_expression(sql::StatementPtr expression, Kind kind = {});
 
 }  // namespace ddb::pg::queries

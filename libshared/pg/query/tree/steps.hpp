@@ -8,6 +8,7 @@
 
 #include "pg/query/tree/change.hpp"
 #include "pg/query/tree/select.hpp"
+#include "sql/tree/statement_writer.hpp"
 
 namespace ddb::pg::queries {
 
@@ -51,9 +52,9 @@ struct LockingQuery {
 struct MergePlan {
   /// A statement in two forms. The key of a matched row comes first among its values.
   struct Step {
-    std::string one = {};   // takes the values of one row as parameters
-    std::string many = {};  // takes packed rows as its only parameter
-    size_t fixed = 0;       // those must agree in so many of their first values
+    sql::StatementPtr one = {};   // takes the values of one row as parameters
+    sql::StatementPtr many = {};  // takes packed rows as its only parameter
+    size_t fixed = 0;             // those must agree in so many of their first values
     Change::Verb verb = Change::Verb::update;
   };
   std::vector<Step> actions = {};
@@ -72,13 +73,9 @@ struct MergePlan {
 ///
 /// All three have the statement's own parameters first.
 struct CallPlan {
-  struct Step {
-    std::string sql = {};
-    size_t parameters = 0;
-  };
-  Step rows = {};
-  Step each = {};  // takes the values of one of these rows
-  Step rest = {};  // takes the results of `each` as packed rows
+  sql::StatementPtr rows = {};
+  sql::StatementPtr each = {};  // takes the values of one of these rows
+  sql::StatementPtr rest = {};  // takes the results of `each` as packed rows
 };
 
 /// A part of a WITH that has INSERT, UPDATE or DELETE among its parts. SQLite has none such, so they run as statements of their own.

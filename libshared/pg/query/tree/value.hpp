@@ -13,6 +13,7 @@
 
 #include "pg/query/tree/type_rules.hpp"
 #include "sql/parse/function_traits.hpp"
+#include "sql/parse/head.hpp"
 
 namespace ddb::pg::queries {
 
@@ -227,9 +228,10 @@ struct Value {
   std::shared_ptr<const Select> query = {};
   const Signature* signature = nullptr;
   std::shared_ptr<const Callee> callee = {};
-  Effects own = {};                        // of this node alone
-  Effects effects = {};                    // with those of all below it
-  size_t offset = std::string_view::npos;  // in the statement
+  std::shared_ptr<const sql::ParsedStatement> parsed = {};  // of Op::stored: its text with a tree; may be nullptr
+  Effects own = {};                                         // of this node alone
+  Effects effects = {};                                     // with those of all below it
+  size_t offset = std::string_view::npos;                   // in the statement
 
   uint32_t type() const { return kind.type; }
   bool is_row() const { return form == Form::row || form == Form::whole; }
