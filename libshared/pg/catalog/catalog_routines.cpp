@@ -252,7 +252,7 @@ struct KnownTrigger {
   const sql::Trigger* stored;
   TriggerCommand said;
 };
-/// Each once, whatever triggers SQL here has for its events.
+/// Returns trigger_command() with the present names of its columns.
 /// A client in SQLite's dialect renames a column of UPDATE OF only in the head of the stored trigger for that event.
 std::optional<TriggerCommand> shown_command(const Schema& schema, const sql::Trigger& trigger) {
   auto said = trigger_command(trigger);
@@ -270,6 +270,7 @@ std::optional<TriggerCommand> shown_command(const Schema& schema, const sql::Tri
   return said;
 }
 
+/// Each once, whatever triggers SQL here has for its events.
 std::vector<KnownTrigger> known_triggers(const Schema& schema) {
   std::vector<KnownTrigger> out;
   for (const auto& [id, trigger] : schema.triggers) {

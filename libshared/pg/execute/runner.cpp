@@ -19,7 +19,7 @@ Tag Runner::run(Statement& statement, std::span<const sql::Parameter> parameters
   // What EXECUTE runs comes here by itself.
   const bool is_measured =
       state_.surroundings.statements != nullptr && !std::holds_alternative<ExecuteCommand>(statement.command);
-  // If such a statement succeeds, the executor has ended its transaction.
+  // The executor itself ends the transaction of a successful query or change.
   const bool is_query_or_change = statement.is_sql() && !statement.written.may_commit &&
                                   (statement.kind == sql::StatementKind::select || changes_rows(statement));
   auto tag = timed([&] {

@@ -74,7 +74,7 @@ class Portals : private PortalsUses {
 
   routines::Cursors* cursors_ = nullptr;
   All portals_;
-  bool has_had_cursor_ = false;  // by DECLARE or FETCH
+  bool has_had_cursor_ = false;  // by DECLARE or FETCH; one that adopt() makes has started, and cannot be undone
   const Portal* running_ = nullptr;
   All::node_type erased_;  // that one
 };

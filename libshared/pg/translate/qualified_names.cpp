@@ -164,8 +164,8 @@ std::string shown_to(std::string_view definition, const sql::Schema& schema, con
       static constexpr std::array<std::string_view, 5> of_pgcrypto{"crypt", "digest", "gen_random_bytes", "gen_salt", "hmac"};
       const bool is_users =
           queries::signatures_of(one.name).empty() && !routines_named(one.node["funcname"], schema, std::nullopt).empty();
-      const bool is_constructor =
-          queries::signatures_of(one.name).empty() && schema.find_type(one.name) != nullptr;  // of a range
+      const bool is_constructor = queries::signatures_of(one.name).empty() &&
+                                  schema.find_type(one.name) != nullptr;  // only that of a range has its type's name
       if ((is_users || is_constructor || std::ranges::count(of_pgcrypto, one.name) > 0) && one.space.empty() && !has_public)
         editor.qualify(one.node, "public");
     } else if (one.kind == Mention::Of::collation) {

@@ -30,7 +30,7 @@ class Definitions {
   }
 
  private:
-  static constexpr size_t entry_bytes = 128;  // roughly; most names are far shorter
+  static constexpr size_t entry_bytes = 128;  // roughly what the map takes for an entry
 
   struct Hash : std::hash<std::string_view> {
     using is_transparent = void;

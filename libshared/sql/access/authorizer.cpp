@@ -239,7 +239,7 @@ struct Authorizer::Impl final : Examiner {
       Result<std::set<Touch>> inside = prepare_body();
       const bool replaces_inside = std::exchange(replaces, replaces || replaced_before);
       if (!inside) return inside;
-      // A view that is older than table t may name "t$n". The session would read t there, and no right would be checked.
+      // A view that is older than table t may name its stand-in, "t$n". The session would read t there, and no right would be checked.
       for (const Touch& touch : *inside)
         if (stand_ins.has(touch.object) && !same_name(touch.object, on)) return std::unexpected(no_such_table(touch.object));
       known = known_bodies.emplace(std::pair{id, on}, BodyAccesses{*std::move(inside), replaces_inside}).first;

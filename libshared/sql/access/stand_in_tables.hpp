@@ -26,6 +26,7 @@ class StandInTables {
   void note_name(std::string_view name);
   Result<void> drop_named(PrivateDb& db);
   Result<void> drop_all(PrivateDb& db);
+  /// True for a retired one too.
   bool has(std::string_view name) const;
   size_t size() const { return by_name_.size(); }
 

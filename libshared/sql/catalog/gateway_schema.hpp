@@ -59,6 +59,7 @@ class GatewaySchema {
   Duration left(uint64_t pin) const;
   /// SC12: key of the record of the transaction that is committing, as far as this gateway knows; empty: none.
   Bytes committing() const;
+  /// True if that key is not empty. It takes no lock.
   bool has_committing() const { return in_doubt_; }
   /// SC12: a version after this one was committed together with rows.
   bool is_behind_rows(uint64_t version) const { return version < with_rows_; }

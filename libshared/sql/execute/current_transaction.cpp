@@ -35,6 +35,7 @@ void CurrentTransaction::close(bool committed) {
   work_.stages().use_transaction(nullptr, nullptr, 0);
   work_.foreign_keys().end_transaction();
   if (work_.temporary().used()) work_.temporary_keys().end_transaction();
+  else work_.temporary_keys().defer(false);
   work_.deferred_unique().end_transaction();
   settings_.defer_foreign_keys = false;
   if (draft_) catalog_.discard(*draft_, txn_->has_placed());

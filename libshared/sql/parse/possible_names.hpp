@@ -14,7 +14,7 @@ struct ParsedStatement;
 void for_each_name(std::string_view sql, const std::function<void(std::string_view)>& visit);
 /// The same for the tokens of a statement.
 void for_each_name(const ParsedStatement& s, const std::function<void(std::string_view)>& visit);
-/// Leaves out keywords, columns and aliases if the statement is a query or a change that has its tree already.
+/// As for_each_name(), but leaves out keywords, columns and aliases if the statement is a query or a change that has its tree already.
 void for_each_object_name(const ParsedStatement& s, const std::function<void(std::string_view)>& visit);
 
 /// A name, and the one that a dot joins to its left; empty: there is none. Both are in lower case.

@@ -22,9 +22,17 @@ void replace_names(const ParsedStatement& s, const Schema& schema, Replacements&
     const std::string name = s.name(i);
     const bool is_schema = equal_nocase(name, "sqlite_master") || equal_nocase(name, "sqlite_schema");
     if ((!is_schema && !equal_nocase(name, "sqlite_sequence")) || !may_name_object(s, i)) continue;
-    const bool is_temporary =
-        i > 1 && s.symbol(i - 1, ".") ? same_name(s.name(i - 2), "temp") : !is_schema && has_temporary_counters;
-    if (!is_temporary) changes.rename(i, unquote(is_schema ? internal::schema_table : internal::sequence_table));
+    const bool has_schema = i > 1 && s.symbol(i - 1, ".");
+    if (has_schema && same_name(s.name(i - 2), "temp")) continue;
+    if (!is_schema && has_temporary_counters) {
+      // A qualifier may mean either table, so it stays, and the stored one keeps its name as an alias.
+      if (!has_schema || s.symbol(i + 1, ".")) continue;
+      const SyntaxNode* const table = s.tree().at(i);
+      const SyntaxNode* const source = table != nullptr ? table->parent : nullptr;
+      if (source != nullptr && source->is(NodeKind::source) && source->token == SyntaxNode::no_token)
+        changes.add_alias(*source, name);
+    }
+    changes.rename(i, unquote(is_schema ? internal::schema_table : internal::sequence_table));
   }
 }
 

@@ -546,7 +546,7 @@ TEST_CASE("sqlite_sequence without a schema is that of the temporary tables, if 
   CHECK(run(*session, "SELECT sqlite_sequence.name, seq FROM sqlite_sequence") == "own|3\n");
   CHECK(run(*session, "DELETE FROM sqlite_sequence") == "");
   CHECK(run(*session, "SELECT count(*) FROM temp.sqlite_sequence") == "0\n");
-  CHECK(run(*session, "SELECT name, seq FROM main.sqlite_sequence") == "t|7\n");
+  CHECK(run(*session, "SELECT sqlite_sequence.name, seq FROM main.sqlite_sequence") == "t|7\n");
   CHECK(run(*session, "UPDATE main.sqlite_sequence SET seq = seq + 10") == "");
   CHECK(run(*session, "INSERT INTO t DEFAULT VALUES RETURNING a") == "18\n");
 }

@@ -28,8 +28,8 @@ class Binder {
   virtual Value expression(const Node& node, Scope& scope) = 0;
   /// Any SelectStmt, INSERT, UPDATE or DELETE, with its WITH. `outer`: the query whose columns it may read; nullptr: there is none.
   virtual Select query(const Node& node, Scope* outer) = 0;
-  /// Binds an expression of a stored view, whose names depend on neither the session nor the statement. `size`: of its text.
-  virtual Value view_expression(const Node& node, Scope& scope, size_t size) = 0;
+  /// Binds an expression of a stored view, whose names depend on neither the session nor the statement. `stored`: its SQL.
+  virtual Value view_expression(const Node& node, Scope& scope, std::string_view stored) = 0;
 
   const Context& context;
   const bool in_definition;  // it binds a part of a definition, such as a CHECK

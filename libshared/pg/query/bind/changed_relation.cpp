@@ -94,7 +94,7 @@ void bind_view_defaults(Binder& binder, const sql::View& view, Change::Verb verb
     const auto tree = Tree::of(fmt::format("SELECT {}", texts[i]));
     if (!tree) stop(tree.error());
     Scope none;
-    Value value = binder.view_expression(tree->root()["targetList"].at(0)["val"], none, texts[i].size());
+    Value value = binder.view_expression(tree->root()["targetList"].at(0)["val"], none, texts[i]);
     all.insert(all.begin(), {column_behind(column, *changed.table).name, std::move(value)});
   }
 }
@@ -128,9 +128,7 @@ std::optional<UpdatableView> table_behind(Binder& binder, const sql::View& view,
   below.name = (relation["alias"] ? relation["alias"]["aliasname"] : relation["relname"]).text();
   for (size_t i = 0; i < std::min(relation["alias"]["colnames"].size(), below.columns.size()); ++i)
     below.columns[i].name = relation["alias"]["colnames"].at(i).text();
-  const auto read = [&](const Node& node) {
-    return with_rights_of(binder, view, binder.view_expression(node, scope, view.sql.size()));
-  };
+  const auto read = [&](const Node& node) { return with_rights_of(binder, view, binder.view_expression(node, scope, view.sql)); };
   std::optional<Value> condition;
   if (const Node& where = query["whereClause"]) condition = as_condition(binder, read(where));
   if (verb != Change::Verb::insert && means_no_rows(relation, table)) condition = truth_constant(false);

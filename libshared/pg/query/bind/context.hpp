@@ -59,8 +59,8 @@ struct Context {
   bool view = false;                          // the query is stored, and other clients may run it
   bool awaits_tables = false;                 // a relation that does not exist may come later, with columns of any type (TY3)
   sql::Strictness strictness = {};            // ddb.strict
-  bool within_view = false;  // it binds the text of a view that exists, whose meaning is the same for all clients
-  bool keeps_tree = false;   // in Written::tree
+  std::string_view stored_sql = {};           // of the existing view or index whose expression is bound again; empty: none is
+  bool keeps_tree = false;                    // in Written::tree
   Stored stored = Stored::no;
   std::span<const std::string> path = {};  // the schemas that are searched for names; empty: public, and nothing temporary
   std::string_view alias_prefix = {};      // of all aliases, if it becomes a part of another statement

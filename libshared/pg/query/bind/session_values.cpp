@@ -10,6 +10,7 @@
 #include "pg/query/bind/overloads.hpp"
 #include "pg/query/bind/result_name.hpp"
 #include "pg/query/bind/scope.hpp"
+#include "sql/parse/syntax_tree.hpp"
 
 namespace ddb::pg::queries {
 
@@ -34,6 +35,13 @@ bool is_keyword_beside_namesake(const Node& keyword, const Node& other, Scope& s
   return named == taken || (a.op == Op::column && b.op == Op::column && a.source == b.source && a.name == b.name);
 }
 
+bool reads_column(std::string_view stored, std::string_view name) {
+  const sql::ParsedStatement s = sql::parse_statement(stored);
+  return s.tree().may_have(s.all(), [&](const sql::SyntaxNode& node) {
+    return node.is(sql::NodeKind::column) && sql::same_name(s.name(node.token), name);
+  });
+}
+
 }  // namespace
 
 Value bind_session_value(Binder& binder, const Node& node, Scope& scope) {
@@ -41,7 +49,12 @@ Value bind_session_value(Binder& binder, const Node& node, Scope& scope) {
   const Context& context = binder.context;
   // SQLite lets a column have such a name without quotes. In a policy the column would then decide who the user is.
   const bool is_policy = !context.alias_prefix.empty();
-  const bool is_strict = !context.within_view && context.strictness.forbids(sql::Leniency::keyword_column);
+  if (!context.stored_sql.empty() && !is_policy) {
+    // It means what it did when the view was created, for all clients, although its table may have got such a column since.
+    auto column = scope.column("", word, node.offset());
+    return column && reads_column(context.stored_sql, word) ? *std::move(column) : keyword_value(binder, node);
+  }
+  const bool is_strict = context.strictness.forbids(sql::Leniency::keyword_column);
   // A definition is read again without ddb.strict when what it uses is renamed, and the keyword would then find the column.
   const bool may_find = is_policy ? word == "user" : !is_strict || context.view || context.is_stored();
   auto column = may_find ? scope.column("", word, node.offset()) : std::nullopt;
@@ -49,7 +62,7 @@ Value bind_session_value(Binder& binder, const Node& node, Scope& scope) {
   if (is_policy)
     stop(SqlState::ambiguous_column, "user is ambiguous in a policy: write \"user\" for the column, or current_user",
          node.offset());
-  if (!context.within_view && !context.strictness.allows(sql::Leniency::keyword_column))
+  if (!context.strictness.allows(sql::Leniency::keyword_column))
     stop(SqlState::ambiguous_column,
          fmt::format("{0} is ambiguous in a definition: write \"{0}\" for the column, or another word for the keyword", word),
          node.offset());

@@ -57,10 +57,10 @@ Select StatementBinder::query(const Node& node, Scope* outer) {
   return select;
 }
 
-Value StatementBinder::view_expression(const Node& node, Scope& scope, size_t size) {
+Value StatementBinder::view_expression(const Node& node, Scope& scope, std::string_view stored) {
   Context own = context;
-  own.path = {}, own.parameters = {}, own.variables = nullptr, own.resolutions = nullptr, own.within_view = true;
-  StatementBinder inner{own, size, true};
+  own.path = {}, own.parameters = {}, own.variables = nullptr, own.resolutions = nullptr, own.stored_sql = stored;
+  StatementBinder inner{own, stored.size(), true};
   inner.aliases = aliases, inner.common_ids = common_ids;
   Value value = inner.expression(node, scope);
   aliases = std::move(inner.aliases), common_ids = std::move(inner.common_ids);

@@ -18,7 +18,7 @@ class StatementBinder final : public Binder {
 
   Value expression(const Node& node, Scope& scope) override;
   Select query(const Node& node, Scope* outer) override;
-  Value view_expression(const Node& node, Scope& scope, size_t size) override;
+  Value view_expression(const Node& node, Scope& scope, std::string_view stored) override;
 
   std::optional<Merge> merge;  // if the statement is one
 };

@@ -89,8 +89,7 @@ ArbiterParts bind_unique_index(Binder& binder, const sql::Table& table, const sq
   const auto bind = [&](const std::string& stored) {
     const auto tree = binder.context.query_of_expression(stored, table);
     if (!tree) return null_value();
-    return bind_arbiter_part(
-        [&] { return binder.view_expression(tree->root()["targetList"].at(0)["val"], scope, stored.size()); });
+    return bind_arbiter_part([&] { return binder.view_expression(tree->root()["targetList"].at(0)["val"], scope, stored); });
   };
   ArbiterParts out;
   for (const sql::KeyColumn& key : declared_keys(table, index)) {
