@@ -8,6 +8,7 @@
 #include "sql/parse/hidden_names.hpp"
 #include "sql/parse/text_definition.hpp"
 #include "sql/rewrite/chosen_change.hpp"
+#include "sql/tree/changed_rows.hpp"
 #include "sql/tree/pattern.hpp"
 
 namespace ddb::sql {
@@ -179,9 +180,7 @@ class StageChange {
     const bool is_unindexed =
         !head_.indexed_clause.empty() && s_.is(head_.indexed_clause.first, "NOT") && !table_.indexes.empty() && !table_.text;
     const Subtree read = build::table(table_.name + std::string{is_unindexed ? internal::unindexed_suffix : ""}, "main");
-    build::Select rows{.from = clauses_.from == nullptr
-                                   ? build::from(read, alias())
-                                   : build::from_both(build::source(read, alias()), changes_.of(*clauses_.from))};
+    build::Select rows{.from = sources_of_change(clauses_, read, alias(), changes_)};
     if (clauses_.where != nullptr) rows.where = changes_.of((*clauses_.where)[0]);
     Subtrees key = loaded_columns(table_, alias());
     if (chosen != nullptr) key.append_range(chosen->packs());

@@ -7,6 +7,7 @@
 #include "sql/parse/schema.hpp"
 #include "sql/row/query.hpp"
 #include "sql/tree/build.hpp"
+#include "sql/tree/changed_rows.hpp"
 #include "sql/tree/parameters.hpp"
 
 namespace ddb::sql {
@@ -40,10 +41,8 @@ std::optional<std::string> with_limit_in_subquery(sqlite3* db, const ParsedState
   Replacements changes{s};
   number_parameters(s, changes);
   const Subtree table = build::table(head.table, head.schema);
-  build::Select rows{.results = key,
-                     .from = clauses.from == nullptr ? build::from(table, alias)
-                                                     : build::from_both(build::source(table, alias), changes.of(*clauses.from)),
-                     .limit = changes.of(*clauses.limit)};
+  build::Select rows{
+      .results = key, .from = sources_of_change(clauses, table, alias, changes), .limit = changes.of(*clauses.limit)};
   if (clauses.where != nullptr) rows.where = changes.of((*clauses.where)[0]);
   if (clauses.order_by != nullptr) rows.order_by = changes.of(clauses.order_by->children);
   build::Subtrees terms{build::in(key.size() == 1 ? key.front() : build::row(key), build::subquery(build::query(rows)))};

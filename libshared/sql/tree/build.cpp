@@ -213,10 +213,11 @@ Subtree from(Subtree item, std::string_view alias, bool is_not_indexed) {
   return Node{NodeKind::from}.put(source(std::move(item), alias, is_not_indexed)).done();
 }
 
-Subtree from_both(Subtree first, const Subtree& others) {
+Subtree from_both(const Subtree& first, const Subtree& second) {
   Node node{NodeKind::from};
-  node.put(std::move(first)).touch().put(Node{NodeKind::join}.put(",").done());
-  for (Subtree& part : others.children()) node.put(std::move(part));
+  for (Subtree& part : first.children()) node.put(std::move(part));
+  node.touch().put(Node{NodeKind::join}.put(",").done());
+  for (Subtree& part : second.children()) node.put(std::move(part));
   return node.done();
 }
 

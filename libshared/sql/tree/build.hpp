@@ -75,8 +75,8 @@ Subtree table(std::string_view name, std::string_view schema = {});
 Subtree source(Subtree item, std::string_view alias = {}, bool is_not_indexed = false);
 /// The FROM clause with one source.
 Subtree from(Subtree item, std::string_view alias = {}, bool is_not_indexed = false);
-/// The FROM clause with this source, a comma, and the sources of another.
-Subtree from_both(Subtree first, const Subtree& others);
+/// The FROM clause with the sources of one, a comma, and those of another.
+Subtree from_both(const Subtree& first, const Subtree& second);
 /// `nulls_last` adds NULLS LAST.
 Subtree sort_term(Subtree expression, bool descending, bool nulls_last = false);
 /// A where, having or group_by over these expressions.

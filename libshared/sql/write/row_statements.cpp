@@ -7,6 +7,7 @@
 #include "sql/parse/internal_names.hpp"
 #include "sql/parse/parameters.hpp"
 #include "sql/row/sqlite_values.hpp"
+#include "sql/tree/changed_rows.hpp"
 #include "sql/tree/parameters.hpp"
 
 namespace ddb::sql {
@@ -130,11 +131,8 @@ Subtree RowStatements::inserted_rows() const {
 
 Subtree RowStatements::found_rows(const Table* table, bool is_sorted) const {
   const Subtree read = build::table(change_.relation, table != nullptr ? "main" : s_.head.dml.schema);
-  build::Select rows{.with = with(),
-                     .results = found_values(),
-                     .from = clauses_.from == nullptr
-                                 ? build::from(read, change_.alias)
-                                 : build::from_both(build::source(read, change_.alias), numbered_.of(*clauses_.from))};
+  build::Select rows{
+      .with = with(), .results = found_values(), .from = sources_of_change(clauses_, read, change_.alias, numbered_)};
   rows.results.append_range(assigned_values(clauses_.assignments));
   if (table != nullptr) rows.results.append_range(key_and_row(change_.alias));
   if (clauses_.where != nullptr) rows.where = numbered_.of((*clauses_.where)[0]);

@@ -544,6 +544,7 @@ TEST_CASE("sqlite_sequence without a schema is that of the temporary tables, if 
   CHECK(script(*session, "CREATE TABLE t(a INTEGER PRIMARY KEY AUTOINCREMENT); INSERT INTO t VALUES(7); DELETE FROM t;"
                          "CREATE TEMP TABLE own(a INTEGER PRIMARY KEY AUTOINCREMENT); INSERT INTO own VALUES(3);") == "");
   CHECK(run(*session, "SELECT sqlite_sequence.name, seq FROM sqlite_sequence") == "own|3\n");
+  CHECK(run(*session, "SELECT (SELECT sqlite_sequence.name FROM main.sqlite_sequence) FROM temp.sqlite_sequence") == "t\n");
   CHECK(run(*session, "DELETE FROM sqlite_sequence") == "");
   CHECK(run(*session, "SELECT count(*) FROM temp.sqlite_sequence") == "0\n");
   CHECK(run(*session, "SELECT sqlite_sequence.name, seq FROM main.sqlite_sequence") == "t|7\n");
