@@ -13,6 +13,7 @@
 #include "sql/access/joined_reads.hpp"
 #include "sql/access/owners.hpp"
 #include "sql/access/policies.hpp"
+#include "sql/access/proposed_reads.hpp"
 #include "sql/access/replacements.hpp"
 #include "sql/access/scopes.hpp"
 #include "sql/access/stand_in_tables.hpp"
@@ -652,13 +653,17 @@ struct Authorizer::Impl final : Examiner {
     add_replacements(own_steps, inherited, *schema, all);
   }
 
-  /// Adds the columns of an INSERT, which SQLite does not report.
-  static void complete(const ParsedStatement& s, std::set<Touch>& all) {
+  /// Adds the columns that an INSERT writes, and those that it reads of the proposed row. SQLite reports neither.
+  void complete(const ParsedStatement& s, std::set<Touch>& all) const {
     const DmlHead& head = s.head.dml;
     if (s.head.kind != StatementKind::insert) return;
     const auto whole = std::ranges::find_if(
         all, [&](const Touch& one) { return one.right == Right::insert && same_name(one.object, head.table); });
-    if (whole == all.end() || !head.has_columns) return;
+    if (whole == all.end()) return;
+    if (const Table* const table = schema->find_table(head.table))
+      for (std::string& column : proposed_reads(s, *schema, *table))
+        all.insert({Right::select, whole->object, std::move(column)});
+    if (!head.has_columns) return;
     const std::string name = all.extract(whole).value().object;
     for (const std::string& column : head.column_names) all.insert({Right::insert, name, column});
   }

@@ -65,6 +65,7 @@ TEST_CASE("script: triggers run for every writer, in PostgreSQL's order (RT2, RT
 TEST_CASE("script: functions write in RETURNING, DO UPDATE and rules, and define beside a query (RT1, RT2)") {
   run_script("within");
 }
+TEST_CASE("script: the joins of an UPDATE, and the row that an upsert proposes") { run_script("change-sources"); }
 TEST_CASE("script: numerics in ranges and records keep their zeros") { run_script("zeros"); }
 TEST_CASE("script: effects in an upsert happen once") { run_script("effects"); }
 TEST_CASE("script: an error has its SQLSTATE and fields, whatever its message quotes") { run_script("errors"); }
