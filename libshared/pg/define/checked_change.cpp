@@ -102,7 +102,7 @@ std::string partition_path(const sql::ParsedStatement& s, const sql::Schema& sch
     return label == sql::SyntaxNode::no_token || sql::same_name(s.name(label), head.alias.empty() ? table.name : head.alias);
   };
   if (DDB_KEEPS("SE9.where") && (!head.returning.empty() || s.tree().may_have(s.all(), is_read))) use(sql::Right::select);
-  else if (!sql::proposed_reads(s, schema, table).empty()) use(sql::Right::select);
+  else if (!sql::proposed_reads(s, head, schema, table).empty()) use(sql::Right::select);
   return paths.add(std::move(path));
 }
 

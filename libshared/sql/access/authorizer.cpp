@@ -4,6 +4,7 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
 #include <tuple>
@@ -144,8 +145,9 @@ struct Authorizer::Impl final : Examiner {
   bool is_incomplete = false;                // some of them are not there after an error
   std::optional<JoinedReads> joined;
   std::shared_ptr<const Schema> schema;
-  std::vector<std::string> own_objects;  // definitions of the session's temporary objects
-  std::vector<Head> own_steps;           // the statements of its temporary triggers
+  std::vector<std::string> own_objects;              // definitions of the session's temporary objects
+  std::vector<Head> own_steps;                       // the statements of its temporary triggers
+  std::map<std::string, StatementPtr> own_triggers;  // their definitions, by lower-case name
   std::set<Touch> touched;
   std::set<std::string> contexts;  // the triggers and views within which these accesses are
   bool of_trigger_alone = false;   // record only accesses by triggers
@@ -227,7 +229,11 @@ struct Authorizer::Impl final : Examiner {
     if (!query) return std::unexpected(query.error());
     std::set<Touch> all = std::exchange(touched, {});
     replaces = replaces || is_replace(explained_head(s));
-    for (const std::string& name : std::exchange(contexts, {})) joined->add_trigger(name, all);
+    for (const std::string& name : std::exchange(contexts, {})) {
+      joined->add_trigger(name, all);
+      if (const auto own = own_triggers.find(to_lower(name)); own != own_triggers.end())
+        add_proposed_reads(*own->second, trigger_steps(*own->second), *schema, all);
+    }
     joined->add(s, all);
     return all;
   }
@@ -294,9 +300,13 @@ struct Authorizer::Impl final : Examiner {
     own_objects = own;
     joined.emplace(*schema, db->get(), own);
     own_steps.clear();
-    for (const std::string& create : own)
-      if (const ParsedStatement s = parse_statement(create); s.is(2, "TRIGGER"))
-        std::ranges::move(trigger_steps(s), std::back_inserter(own_steps));
+    own_triggers.clear();
+    for (const std::string& create : own) {
+      const StatementPtr s = parse_owned(create);
+      if (!s->is(2, "TRIGGER")) continue;
+      std::ranges::move(trigger_steps(*s), std::back_inserter(own_steps));
+      own_triggers.emplace(to_lower(s->own_name(s->head.name)), s);
+    }
     return {};
   }
 
@@ -641,6 +651,7 @@ struct Authorizer::Impl final : Examiner {
     if (inside && joins_by_names(s))
       for (const SourceName& source : sources_of(s))
         inside->insert({Right::select, s.name(source.name), std::string{every_column}});
+    if (inside) add_proposed_reads(s, trigger_steps(s), *schema, *inside);
     if (auto dropped = db->run("DROP TRIGGER main." + quote_name(trigger.name)); !dropped)
       return std::unexpected(dropped.error());
     return inside;
@@ -653,17 +664,13 @@ struct Authorizer::Impl final : Examiner {
     add_replacements(own_steps, inherited, *schema, all);
   }
 
-  /// Adds the columns that an INSERT writes, and those that it reads of the proposed row. SQLite reports neither.
-  void complete(const ParsedStatement& s, std::set<Touch>& all) const {
+  /// Adds the columns of an INSERT, which SQLite does not report.
+  static void complete(const ParsedStatement& s, std::set<Touch>& all) {
     const DmlHead& head = s.head.dml;
     if (s.head.kind != StatementKind::insert) return;
     const auto whole = std::ranges::find_if(
         all, [&](const Touch& one) { return one.right == Right::insert && same_name(one.object, head.table); });
-    if (whole == all.end()) return;
-    if (const Table* const table = schema->find_table(head.table))
-      for (std::string& column : proposed_reads(s, *schema, *table))
-        all.insert({Right::select, whole->object, std::move(column)});
-    if (!head.has_columns) return;
+    if (whole == all.end() || !head.has_columns) return;
     const std::string name = all.extract(whole).value().object;
     for (const std::string& column : head.column_names) all.insert({Right::insert, name, column});
   }
@@ -727,6 +734,7 @@ struct Authorizer::Impl final : Examiner {
     if (!all) return std::unexpected(to_sql_error(all.error()));
     if (path == nullptr) checked.emplace(s.text, *all);
     add_deletions({s.head}, false, *all);
+    if (!s.head.dml.upsert.empty()) add_proposed_reads(s, {s.head}, *schema, *all);
     complete(s, *all);
     for (const Touch& touch : *all) {
       if (const auto found = meant.find(to_lower(touch.object)); found == meant.end()) out.front().touched.insert(touch);
