@@ -37,6 +37,9 @@ bool has_long_read(Rewrite& rewrite, const Block& block) {
   bool has_scan = false, has_lookup = false;
   for (const Relation& relation : estimate.relations) {
     if (relation.rows < long_read_rows) continue;
+    // It is searched for each row of a subquery, whose own block tells whether those are many.
+    const auto is_searched = [&](uint32_t column) { return leads_key(*relation.source->table, column); };
+    if (!estimate.complete && relation.optional && std::ranges::any_of(relation.joined, is_searched)) continue;
     const double rows = rows_by_best_key(rewrite.estimator, relation);
     has_scan |= rows >= long_read_rows;
     has_lookup |= rows < lookup_rows_max && !relation.optional;

@@ -36,6 +36,16 @@ bool hides_truth_values(const Table* table) {
   return table->find_column("true") != nullptr || table->find_column("false") != nullptr;
 }
 
+/// Also those of its joins in parentheses.
+std::vector<const Table*> tables_of(const Block& block) {
+  std::vector<const Table*> tables;
+  for (const Source& source : block.sources) {
+    if (source.table != nullptr) tables.push_back(source.table);
+    if (source.nested != nullptr) tables.append_range(tables_of(*source.nested));
+  }
+  return tables;
+}
+
 }  // namespace
 
 PlanVariants::PlanVariants(const Connection& connection, const std::vector<Query*>& queries, bool changes, const Query* report)
@@ -55,11 +65,10 @@ void PlanVariants::add_slot(const Connection& connection, Query& query) {
   for (int depth = 0; depth < view_depth_max && tree.apply(inline_views);) ++depth;
   size_t sources = 0;
   for (const Block& block : tree->blocks.selects()) {
-    for (const Source& source : block.sources) {
-      if (source.table == nullptr) continue;
+    for (const Table* const table : tables_of(block)) {
       const bool selects = block.where != nullptr || !block.order.empty() || block.reader != nullptr;
-      needs_statistics_ |= ++sources > 1 || (selects && !source.table->indexes.empty());
-      if (std::ranges::count(tables_, source.table) == 0) tables_.push_back(source.table);
+      needs_statistics_ |= ++sources > 1 || (selects && !table->indexes.empty());
+      if (std::ranges::count(tables_, table) == 0) tables_.push_back(table);
     }
   }
   // A subquery runs in both queries of a change, and must pick the same rows in both. So it gets the same hints.
@@ -123,6 +132,7 @@ PlanVariants::Variant PlanVariants::make_variant(const Connection& connection) {
     apply(Mechanism::semi_joins, turn_semi_joins,
           !changes_);  // a change's subqueries may see its own rows, so their timing stays
     if (!changes_) apply(Mechanism::semi_joins, postpone_semi_joins);
+    if (!changes_ && !statistics_.empty()) apply(Mechanism::join_keys, pass_join_keys);
     variant.reads_extremes |= apply(Mechanism::extremes, read_extremes);
     has_hints |= tree->estimator.add_hints(hints, on.has(Mechanism::limits));  // the next rules only repeat what is known by now
     if (slots_.back().joins_stage && !slot.joins_stage) loaded_rows = tree->estimator.of(tree->blocks.selects().back()).rows();

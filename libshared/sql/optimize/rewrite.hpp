@@ -84,6 +84,7 @@ Rule fold_conditions;
 Rule add_implied_conditions;
 Rule turn_semi_joins;
 Rule postpone_semi_joins;
+Rule pass_join_keys;
 Rule read_extremes;
 Rule name_expressions;
 Rule bound_partial_order;

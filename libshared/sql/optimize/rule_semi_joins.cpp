@@ -13,13 +13,6 @@ constexpr double postponing_share = 0.25;  // of the rows that pass a join
 constexpr double turning_gain =
     2;  // estimates are rough, so the statement's own direction stays unless the other is clearly better
 
-/// Then = and IN agree, whichever column is on the left.
-bool compare_alike(const std::optional<StoredColumn>& one, const std::optional<StoredColumn>& other) {
-  if (!one || !other || one->declared() == nullptr || other->declared() == nullptr) return false;
-  if (one->declared()->collation == Collation::of_program) return false;
-  return one->declared()->affinity == other->declared()->affinity && one->declared()->collation == other->declared()->collation;
-}
-
 bool is_estimated(const Estimate& estimate) { return estimate.complete && estimate.sampled && !estimate.relations.empty(); }
 
 /// For how many outer rows a subquery would run. `matching`: the share of them that it accepts, which `counted` says the estimate has.

@@ -37,6 +37,12 @@ std::optional<StoredColumn> under_collation(std::optional<StoredColumn> column, 
 
 }  // namespace
 
+bool compare_alike(const std::optional<StoredColumn>& one, const std::optional<StoredColumn>& other) {
+  if (!one || !other || one->declared() == nullptr || other->declared() == nullptr) return false;
+  if (one->declared()->collation == Collation::of_program) return false;
+  return one->declared()->affinity == other->declared()->affinity && one->declared()->collation == other->declared()->collation;
+}
+
 std::optional<StoredColumn> StoredColumns::column(const Block& block, const SyntaxNode* expression) const {
   const auto found = ordered_column(block, expression);
   return found && found->language == nullptr ? found : std::nullopt;

@@ -19,6 +19,9 @@ struct StoredColumn {
   bool operator==(const StoredColumn&) const = default;
 };
 
+/// True if both are declared with the same affinity and collation. Then = and IN agree, whichever column is on the left.
+bool compare_alike(const std::optional<StoredColumn>& one, const std::optional<StoredColumn>& other);
+
 /// Its answers are certain. An expression may be nullptr, and then has none. Borrows its arguments.
 class StoredColumns {
  public:

@@ -58,6 +58,14 @@ class QueryGrammar {
                      "s COLLATE NOCASE"});
       case 'R': return pick({"a IS NOT NULL", "a = %N", "s = '3'"});
       case 'T': return pick({"p", "p", "q", "q", "plain", "renamed", "joined", "(SELECT * FROM p WHERE n <> 3)"});
+      case 'G':
+        return pick({"(SELECT %M AS k, count(*) AS v FROM %T y WHERE %2 GROUP BY 1)", "(SELECT DISTINCT %M AS k, n AS v FROM %T)",
+                     "(SELECT %K AS k, count(*) OVER (PARTITION BY %K) AS v FROM %T)",
+                     "(SELECT a AS k, rank() OVER (PARTITION BY a ORDER BY id) AS v FROM %T)",
+                     "(SELECT %K AS k, id AS v FROM %T UNION ALL SELECT %K, n FROM %T y WHERE %2)",
+                     "(SELECT a AS k, n AS v FROM p EXCEPT SELECT b, n FROM q)",
+                     "(SELECT y.%K AS k, q.id AS v FROM %T y %J q ON q.n = y.b)", "(SELECT k, max(v) AS v FROM %G GROUP BY k)"});
+      case 'H': return pick({"@.%K = %V", "@.%K = %N", "@.id IN (%N, %V)", "@.id = %N", "@.%K BETWEEN %N AND %V"});
       case 'J': return pick({"JOIN", "JOIN", "LEFT JOIN", "CROSS JOIN"});
       case 'L': return pick({"LIMIT %N", "LIMIT 5 OFFSET %N", "LIMIT ?3", "LIMIT 30", "LIMIT ?3, 2"});
       case 'O': return pick({"%C%D, x.id%D", "%C%D, x.id", "%C%D, %C%D, x.id DESC"});
@@ -95,6 +103,10 @@ class QueryGrammar {
          "SELECT DISTINCT x.%M, x.%M FROM %T x WHERE %W ORDER BY 1%D, 2",
          "SELECT x.id, y.id FROM (SELECT * FROM p x ORDER BY %O LIMIT 15) x %J q y ON y.%K = %C WHERE %W ORDER BY 1, 2",
          "SELECT x.id, y.id FROM p x %J q y ON y.%K = x.a WHERE %2 AND NOT EXISTS (SELECT 1 FROM q WHERE b = x.%K) ORDER BY 1, 2",
+         "SELECT x.id, v FROM %T x %J %G g ON k = x.%K WHERE %H AND %W ORDER BY 1, 2",
+         "SELECT x.id, y.id, v FROM %T x %J %T y ON y.%K = x.%K AND %H %J %G g ON k = y.%K WHERE %H ORDER BY 1, 2, 3",
+         "SELECT id, v FROM (SELECT x.*, v FROM p x %J %G g ON x.%K = k) x WHERE %H ORDER BY 1, 2",
+         "SELECT x.id, y.id, q.id FROM %T x %J (p y %J q ON q.n = y.b) ON y.%K = x.%K WHERE %H ORDER BY 1, 2, 3",
          "SELECT x.%M, count(*) FROM %T x WHERE %W GROUP BY 1 ORDER BY 1%D %L",
          "SELECT id FROM %T x WHERE %W AND EXISTS (SELECT 1 FROM %T y WHERE y.%K = x.%K AND %2) ORDER BY 1",
          "SELECT id FROM %T x WHERE EXISTS (SELECT * FROM %T y WHERE %2 AND x.a = b) ORDER BY %O %L",

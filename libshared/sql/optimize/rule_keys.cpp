@@ -1,0 +1,185 @@
+// Passes the keys of a join into a side that SQLite would compute whole: groups, windows, a compound, or any subquery behind LEFT JOIN.
+//
+//   FROM buyer b LEFT JOIN (SELECT buyer, count(*) FROM sale GROUP BY 1) s ON s.buyer = b.id WHERE b.town = 7
+//
+// The subquery gets WHERE buyer IN (SELECT id FROM buyer WHERE town = 7), which takes one request for all keys.
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "sql/optimize/keyed_tables.hpp"
+#include "sql/optimize/possible_keys.hpp"
+#include "sql/optimize/rewrite.hpp"
+#include "sql/parse/node_search.hpp"
+
+namespace ddb::sql::optimize {
+
+namespace {
+
+constexpr double passing_gain = 4;  // a whole table may be read in batches, which cost less for each row
+
+/// The keys for one source, and the tables that get them.
+struct Passage {
+  KeyQuery keys;
+  std::vector<KeyedTable> tables;
+  double saving;
+};
+
+/// The ON of an inner join that sees the table, in a join in parentheses; nullptr: there is none.
+const SyntaxNode* inner_condition_of(const Source& table) {
+  const auto& sources = table.block->sources;
+  const auto own = std::ranges::find_if(sources, [&](const Source& one) { return &one == &table; });
+  const auto inner = std::find_if(own, sources.end(), [](const Source& one) { return !one.optional && one.on != nullptr; });
+  return inner != sources.end() ? inner->on : nullptr;
+}
+
+class KeyPasser {
+ public:
+  explicit KeyPasser(Rewrite& rewrite) : rewrite_{rewrite} {}
+
+  void add_joins_of(const Block& block) {
+    if (block.sources.size() < 2 || block.has_right_join) return;
+    std::optional<PossibleKeys> possible;  // most joins need none
+    for (const Source& source : block.sources)
+      if (const auto passage = source.table == nullptr ? best_passage(source, possible) : std::nullopt) add(*passage);
+  }
+
+  /// A new WHERE takes in the changes below it, so inner blocks come first.
+  void change_blocks() {
+    for (const Block& block : rewrite_.blocks.selects())
+      if (const auto found = conditions_.find(&block); found != conditions_.end())
+        rewrite_.changes.add_condition(*block.node, build::all_of(found->second));
+  }
+
+ private:
+  /// The terms that each row of the source must pass to be joined.
+  static std::vector<const SyntaxNode*> join_terms(const Source& source) {
+    if (source.optional) return conjuncts(source.on);
+    std::vector<const SyntaxNode*> terms = conjuncts(source.block->where);
+    for (const Source& one : source.block->sources)
+      if (!one.optional) terms.append_range(conjuncts(one.on));
+    return terms;
+  }
+
+  std::optional<Passage> best_passage(const Source& source, std::optional<PossibleKeys>& possible) {
+    std::optional<Passage> best;
+    for (const SyntaxNode* const term : join_terms(source)) {
+      const auto equality = Comparison::of(rewrite_.s, *term);
+      if (!equality || equality->op != ConstraintOp::eq) continue;
+      for (const auto& [own, other] : {std::pair{equality->left, equality->right}, {equality->right, equality->left}}) {
+        std::vector<KeyedTable> tables = tables_behind(source, own->unwrapped());
+        if (std::ranges::none_of(tables, &KeyedTable::is_read_whole)) continue;
+        const auto outer = rewrite_.stored.column(*source.block, other);
+        if (!outer || !std::ranges::all_of(tables, [&](const KeyedTable& one) { return compare_alike(one.column, outer); }))
+          continue;
+        if (!possible) possible.emplace(rewrite_, *source.block);
+        const auto keys = possible->of(*outer);
+        const double saving = keys ? saving_by(*keys, tables) : 0;
+        if (keys && saving > (best ? best->saving : 0)) best = {*keys, std::move(tables), saving};
+      }
+    }
+    return best;
+  }
+
+  /// Empty unless the node is a column of the source.
+  std::vector<KeyedTable> tables_behind(const Source& source, const SyntaxNode& node) {
+    if (!node.is(NodeKind::column)) return {};
+    if (source.nested != nullptr) return table_in_parentheses(source, node);
+    const auto column = rewrite_.names.resolve_name(node).column;
+    return column && column->source == &source ? keyed_tables(rewrite_, *column) : std::vector<KeyedTable>{};
+  }
+
+  /// The resolver only guesses within parentheses. But SQLite has accepted the name, so a qualifier leaves no other meaning.
+  std::vector<KeyedTable> table_in_parentheses(const Source& source, const SyntaxNode& node) {
+    if (source.has_alias || source.nested->merges_columns || rewrite_.names.label_in(node).empty()) return {};
+    const auto column = rewrite_.names.likely_column(node);
+    if (!column || column->source->block != source.nested || column->source->table == nullptr) return {};
+    const auto stored = rewrite_.stored.behind(*column);
+    if (!stored || stored->optional || inner_condition_of(*stored->source) == nullptr) return {};
+    return {{*stored, source.optional}};
+  }
+
+  /// Not above zero unless the keys clearly pay.
+  double saving_by(const KeyQuery& keys, const std::vector<KeyedTable>& tables) {
+    double before = 0, after = 0;
+    for (const auto& [column, is_read_whole] : tables) {
+      const Estimate& estimate = rewrite_.estimator.of(*column.source->block);
+      if (!estimate.sampled) return 0;
+      const Relation& relation = estimate.of(column.source);
+      const double whole = std::min(relation.access_cost(), estimate.cost());
+      const bool is_searched = leads_key(column.table(), column.id, relation.fixed);
+      before += is_read_whole ? whole : 0;
+      after += is_searched ? cost_of_search(rewrite_.estimator, keys, relation, column) : whole + keys.cost;
+    }
+    return before - after * passing_gain;
+  }
+
+  void add(const Passage& passage) {
+    for (const KeyedTable& table : passage.tables) {
+      const Source& source = *table.column.source;
+      const Subtree test = build::in(build::column(source.label, table.column.declared()->name), passage.keys.subquery);
+      if (source.block->node->is(NodeKind::select)) conditions_[source.block].push_back(test);
+      else rewrite_.changes.wrap(*inner_condition_of(source), [test](const Subtree& own) { return build::all_of({own, test}); });
+    }
+  }
+
+  Rewrite& rewrite_;
+  std::map<const Block*, build::Subtrees> conditions_;  // never iterated
+};
+
+/// With fewer rows, such a function would be called less often.
+bool has_volatile_call(Rewrite& rewrite) {
+  std::set<const SyntaxNode*> lists;  // never iterated
+  for (const Block& block : rewrite.blocks.selects())
+    for (const Source& source : block.sources)
+      if (source.is_list) lists.insert(source.item);
+  return rewrite.s.tree().may_have(rewrite.s.all(), [&](const SyntaxNode& node) {
+    return !lists.contains(&node) && rewrite.functions.of_node(rewrite.s, node) == FunctionKind::other;
+  });
+}
+
+/// TRUE or FALSE in a copied condition could mean a column that a subquery calls so.
+bool hides_truth_value(const ParsedStatement& s) {
+  return s.tree().may_have(s.all(), [&](const SyntaxNode& node) {
+    const bool gives_name = (node.is(NodeKind::result) || node.is(NodeKind::name)) && node.token != SyntaxNode::no_token;
+    return gives_name && (same_name(s.name(node.token), "true") || same_name(s.name(node.token), "false"));
+  });
+}
+
+/// In SELECT k, (SELECT max(t.a)) FROM t, the aggregate belongs to the outer SELECT, which then only seems to have no groups.
+bool may_aggregate_outer_rows(Rewrite& rewrite, const Block& block) {
+  const SyntaxNode* outer = block.node->parent;
+  while (outer != nullptr && !outer->is(NodeKind::select)) outer = outer->parent;
+  if (outer == nullptr) return false;
+  const auto is_own = [&](const SyntaxNode* name) { return rewrite.names.resolve_name(*name).select == block.node; };
+  for (const SyntaxNode* const clause : block.later_clauses()) {
+    for (const SyntaxNode* const call : find_nodes(*clause, NodeKind::call, false)) {
+      const auto names =
+          rewrite.facts.is_aggregate(*call) ? find_nodes(*call, NodeKind::column) : std::vector<const SyntaxNode*>{};
+      if (!names.empty() && std::ranges::none_of(names, is_own)) return true;
+    }
+  }
+  return false;
+}
+
+}  // namespace
+
+/// Several joins may pass keys into one subquery, so all blocks are changed together, when the last one is visited.
+void pass_join_keys(Rewrite& rewrite, const Block& block) {
+  const auto& selects = rewrite.blocks.selects();
+  if (&block != &selects.back()) return;
+  const auto is_join_of_others = [](const Block& one) {
+    return one.sources.size() > 1 && !std::ranges::all_of(one.sources, &Source::table);
+  };
+  if (std::ranges::none_of(selects, is_join_of_others)) return;
+  if (has_volatile_call(rewrite) || hides_truth_value(rewrite.s)) return;
+  if (std::ranges::any_of(selects, [&](const Block& one) { return may_aggregate_outer_rows(rewrite, one); })) return;
+  KeyPasser passer{rewrite};
+  for (const Block& one : selects) passer.add_joins_of(one);
+  passer.change_blocks();
+}
+
+}  // namespace ddb::sql::optimize
