@@ -93,6 +93,7 @@ TEST_CASE("optimizer: keys do not pass where the other rows count") {
            "(SELECT k, max(id) AS v FROM sale GROUP BY id % 2)",
            "(SELECT sale.v AS k, max(id) AS v FROM sale GROUP BY k)",
            "(SELECT k, 1 AS v FROM sale UNION SELECT '77', 2)",
+           "(SELECT k, v FROM sale UNION ALL SELECT name, id FROM buyer)",
        }) {
     const std::string sql =
         fmt::format("SELECT v FROM buyer b LEFT JOIN {} r ON r.k = b.id WHERE b.id = 77 ORDER BY 1", relation);

@@ -58,11 +58,11 @@ class QueryGrammar {
                      "s COLLATE NOCASE"});
       case 'R': return pick({"a IS NOT NULL", "a = %N", "s = '3'"});
       case 'T': return pick({"p", "p", "q", "q", "plain", "renamed", "joined", "(SELECT * FROM p WHERE n <> 3)"});
-      case 'G':
+      case 'G':  // SQLite leaves the affinity of a compound open unless its arms agree
         return pick({"(SELECT %M AS k, count(*) AS v FROM %T y WHERE %2 GROUP BY 1)", "(SELECT DISTINCT %M AS k, n AS v FROM %T)",
                      "(SELECT %K AS k, count(*) OVER (PARTITION BY %K) AS v FROM %T)",
                      "(SELECT a AS k, rank() OVER (PARTITION BY a ORDER BY id) AS v FROM %T)",
-                     "(SELECT %K AS k, id AS v FROM %T UNION ALL SELECT %K, n FROM %T y WHERE %2)",
+                     "(SELECT # AS k, id AS v FROM p x UNION ALL SELECT #, n FROM q x WHERE %W)",
                      "(SELECT a AS k, n AS v FROM p EXCEPT SELECT b, n FROM q)",
                      "(SELECT y.%K AS k, q.id AS v FROM %T y %J q ON q.n = y.b)", "(SELECT k, max(v) AS v FROM %G GROUP BY k)"});
       case 'H': return pick({"@.%K = %V", "@.%K = %N", "@.id IN (%N, %V)", "@.id = %N", "@.%K BETWEEN %N AND %V"});
