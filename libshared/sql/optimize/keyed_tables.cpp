@@ -22,9 +22,7 @@ class ColumnFollower {
       found.push_back({*stored, is_read_whole});
       return true;
     }
-    // A part of WITH that has other readers must stay whole.
-    const SyntaxNode* const query =
-        source.query != nullptr || source.item->is(NodeKind::subquery) ? source.query_node() : nullptr;
+    const SyntaxNode* const query = stays_whole(source) ? nullptr : source.query_node();
     if (query == nullptr || is_rowid_name(column.name)) return false;
     if (query->child(NodeKind::limit) != nullptr || query->child(NodeKind::values) != nullptr) return false;
     is_read_whole |= source.optional;  // behind LEFT JOIN, SQLite merges no join, and its older versions no virtual table
@@ -34,6 +32,16 @@ class ColumnFollower {
   }
 
  private:
+  /// True for a part of WITH that has other readers, such as its own recursion, or that is to be MATERIALIZED.
+  bool stays_whole(const Source& source) const {
+    const SyntaxNode* const part = source.item->common_table;
+    if (part == nullptr) return false;
+    const ParsedStatement& s = rewrite_.s;
+    const size_t before_query = source.query_node()->span.first - 2;
+    return (s.is(before_query, "MATERIALIZED") && !s.is(before_query - 1, "NOT")) ||
+           std::ranges::count(s.tree().nodes(), part, &SyntaxNode::common_table) > 1;
+  }
+
   bool follow_result(const Block& block, size_t position, bool is_read_whole, std::vector<KeyedTable>& found) {
     const auto column = own_column(block, rewrite_.names.output_at(*block.node, position));
     if (!column || column->source->optional || !keeps_groups(block, *column) || !keeps_partitions(block, *column)) return false;

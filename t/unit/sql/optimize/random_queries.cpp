@@ -105,6 +105,7 @@ class QueryGrammar {
          "SELECT x.id, y.id FROM p x %J q y ON y.%K = x.a WHERE %2 AND NOT EXISTS (SELECT 1 FROM q WHERE b = x.%K) ORDER BY 1, 2",
          "SELECT x.id, v FROM %T x %J %G g ON k = x.%K WHERE %H AND %W ORDER BY 1, 2",
          "SELECT x.id, y.id, v FROM %T x %J %T y ON y.%K = x.%K AND %H %J %G g ON k = y.%K WHERE %H ORDER BY 1, 2, 3",
+         "WITH g(j, w) AS %G SELECT x.id, w FROM %T x %J g ON j = x.%K WHERE %H ORDER BY 1, 2",
          "SELECT id, v FROM (SELECT x.*, v FROM p x %J %G g ON x.%K = k) x WHERE %H ORDER BY 1, 2",
          "SELECT x.id, y.id, q.id FROM %T x %J (p y %J q ON q.n = y.b) ON y.%K = x.%K WHERE %H ORDER BY 1, 2, 3",
          "SELECT x.%M, count(*) FROM %T x WHERE %W GROUP BY 1 ORDER BY 1%D %L",
