@@ -32,13 +32,13 @@ class ColumnFollower {
   }
 
  private:
-  /// True for a part of WITH that has other readers, such as its own recursion, or that is to be MATERIALIZED.
+  /// True for a part of WITH that is to be MATERIALIZED, has other readers, or does not end before this one, and so may be recursive.
   bool stays_whole(const Source& source) const {
     const SyntaxNode* const part = source.item->common_table;
     if (part == nullptr) return false;
     const ParsedStatement& s = rewrite_.s;
-    const size_t before_query = source.query_node()->span.first - 2;
-    return (s.is(before_query, "MATERIALIZED") && !s.is(before_query - 1, "NOT")) ||
+    const TokenSpan query = source.query_node()->span;
+    return (s.is(query.first - 2, "MATERIALIZED") && !s.is(query.first - 3, "NOT")) || query.last > source.item->span.first ||
            std::ranges::count(s.tree().nodes(), part, &SyntaxNode::common_table) > 1;
   }
 

@@ -48,6 +48,8 @@ void PossibleKeys::add_comparison(const Block& block, const SyntaxNode& term, co
   using enum ConstraintOp;
   const ConstraintOp op = comparison.op;
   if (op != eq && op != in && op != lt && op != le && op != gt && op != ge) return;
+  // Where the copy goes, a column may have such a name.
+  if (rewrite_.s.contains(term.span, "TRUE") || rewrite_.s.contains(term.span, "FALSE")) return;
   const SyntaxNode& name = without_collation(*comparison.left);
   const auto column = name.is(NodeKind::column) ? rewrite_.stored.column(block, comparison.left) : std::nullopt;
   if (!column || column->declared() == nullptr || (only != nullptr && !is_within(column->source, *only))) return;

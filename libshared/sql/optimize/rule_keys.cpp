@@ -141,28 +141,18 @@ bool has_volatile_call(Rewrite& rewrite) {
   });
 }
 
-/// TRUE or FALSE in a copied condition could mean a column that a subquery calls so.
-bool hides_truth_value(const ParsedStatement& s) {
-  return s.tree().may_have(s.all(), [&](const SyntaxNode& node) {
-    const bool gives_name = (node.is(NodeKind::result) || node.is(NodeKind::name)) && node.token != SyntaxNode::no_token;
-    return gives_name && (same_name(s.name(node.token), "true") || same_name(s.name(node.token), "false"));
-  });
-}
-
 /// In SELECT k, (SELECT max(t.a)) FROM t, the aggregate belongs to the outer SELECT, which then only seems to have no groups.
-bool may_aggregate_outer_rows(Rewrite& rewrite, const Block& block) {
-  const SyntaxNode* outer = block.node->parent;
-  while (outer != nullptr && !outer->is(NodeKind::select)) outer = outer->parent;
-  if (outer == nullptr) return false;
-  const auto is_own = [&](const SyntaxNode* name) { return rewrite.names.resolve_name(*name).select == block.node; };
-  for (const SyntaxNode* const clause : block.later_clauses()) {
-    for (const SyntaxNode* const call : find_nodes(*clause, NodeKind::call, false)) {
-      const auto names =
-          rewrite.facts.is_aggregate(*call) ? find_nodes(*call, NodeKind::column) : std::vector<const SyntaxNode*>{};
-      if (!names.empty() && std::ranges::none_of(names, is_own)) return true;
-    }
-  }
-  return false;
+bool may_aggregate_outer_rows(Rewrite& rewrite, const SyntaxNode& call) {
+  if (!rewrite.facts.is_aggregate(call)) return false;
+  const SyntaxNode* query = call.parent;
+  while (query != nullptr && !query->is(NodeKind::query)) query = query->parent;
+  if (query == nullptr || query->parent == nullptr) return false;
+  const auto is_own = [&](const SyntaxNode* name) {
+    const SyntaxNode* const select = rewrite.names.resolve_name(*name).select;
+    return select != nullptr && select->parent == query;
+  };
+  const std::vector<const SyntaxNode*> names = find_nodes(call, NodeKind::column);
+  return !names.empty() && std::ranges::none_of(names, is_own);
 }
 
 }  // namespace
@@ -175,8 +165,8 @@ void pass_join_keys(Rewrite& rewrite, const Block& block) {
     return one.sources.size() > 1 && !std::ranges::all_of(one.sources, &Source::table);
   };
   if (std::ranges::none_of(selects, is_join_of_others)) return;
-  if (has_volatile_call(rewrite) || hides_truth_value(rewrite.s)) return;
-  if (std::ranges::any_of(selects, [&](const Block& one) { return may_aggregate_outer_rows(rewrite, one); })) return;
+  const auto is_outer_aggregate = [&](const SyntaxNode& node) { return may_aggregate_outer_rows(rewrite, node); };
+  if (has_volatile_call(rewrite) || rewrite.s.tree().may_have(rewrite.s.all(), is_outer_aggregate)) return;
   KeyPasser passer{rewrite};
   for (const Block& one : selects) passer.add_joins_of(one);
   passer.change_blocks();

@@ -92,6 +92,8 @@ TEST_CASE("optimizer: keys do not pass where the other rows count") {
            "(SELECT k, rank() OVER (PARTITION BY k) + count(*) OVER w AS v FROM sale WINDOW w AS (PARTITION BY v))",
            "(SELECT k, max(id) AS v FROM sale)",
            "(SELECT DISTINCT k, (SELECT max(sale.id)) AS v FROM sale)",
+           "(SELECT DISTINCT k, (VALUES (max(sale.id))) AS v FROM sale)",
+           "(SELECT DISTINCT k, (SELECT count(*) FROM buyer x WHERE x.id < max(sale.id)) AS v FROM sale)",
            "(SELECT k, max(id) AS v FROM sale GROUP BY id % 2)",
            "(SELECT sale.v AS k, max(id) AS v FROM sale GROUP BY k)",
            "(SELECT k, 1 AS v FROM sale UNION SELECT '77', 2)",
@@ -112,6 +114,8 @@ TEST_CASE("optimizer: keys do not pass where the other rows count") {
            "WITH t(b) AS (SELECT DISTINCT k FROM sale) SELECT 8 IN t FROM buyer JOIN t ON b = id WHERE id = 7",
            "WITH t(b) AS (SELECT id FROM article WHERE id = 6 UNION SELECT a.id FROM t JOIN article a ON a.id = b + 1 AND b < 9) "
            "SELECT b FROM buyer JOIN t ON b = id WHERE id = 7",
+           "WITH t(k) AS (SELECT id FROM buyer UNION SELECT k FROM t JOIN buyer b ON b.id = k) SELECT name FROM buyer WHERE id = "
+           "7",
            "SELECT count(n) FROM buyer b RIGHT JOIN bought ON k = b.id AND b.id = 7",
            "SELECT count(*) FROM bought LEFT JOIN buyer b ON k = b.id AND b.id = 7",
            "SELECT sum(n) FROM (SELECT * FROM card ORDER BY n DESC, id LIMIT 3) WHERE id = 77",
