@@ -135,7 +135,7 @@ searches_for_words() {
 test_expect_success 'only the known places search for words' '
 	searches_for_words "$top" | cut -d: -f1 | LC_ALL=C sort >found &&
 	printf "libshared/%s.cpp\n" pg/session/schema_view sql/access/authorizer sql/access/owners sql/optimize/plan_variants \
-		sql/read/declared_relations sql/schema/placeholders sql/schema/schema_part sql/session sql/session/outdated_statement >wanted &&
+		sql/read/declared_relations sql/schema/placeholders sql/schema/schema_part sql/session/outdated_statement >wanted &&
 	test_cmp wanted found
 '
 

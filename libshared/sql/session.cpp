@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "sql/bind/sources.hpp"
-#include "sql/parse/possible_names.hpp"
+#include "sql/parse/possible_clauses.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/session/dispatcher.hpp"
 #include "sql/session/fragment_query.hpp"
@@ -162,7 +162,7 @@ Result<std::shared_ptr<const Schema>> Session::schema() {
 /// What is wrong with the time is told when the statement runs.
 std::shared_ptr<const Schema> Session::past_schema(std::string_view statement) {
   if (!impl_ || impl_->block().is_open() || is_running()) return nullptr;
-  const auto clause = may_name(statement, "system") ? find_as_of(parse_statement(statement)) : std::nullopt;
+  const auto clause = may_have_as_of(statement) ? find_as_of(parse_statement(statement)) : std::nullopt;
   ReadTime& time = impl_->dispatcher.time();
   const auto at = time.resolve(clause ? clause->when : time.fixed_setting());
   if (!at || !at->at) return nullptr;

@@ -10,6 +10,7 @@
 #include "pg/define/names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/define/shown_expression.hpp"
+#include "pg/parse/range_constructor.hpp"
 #include "pg/query/tree/null_keys.hpp"
 #include "pg/translate/domain.hpp"
 #include "pg/translate/expression_words.hpp"
@@ -26,7 +27,6 @@
 #include "pg/type/system_relations.hpp"
 #include "sql/access/hidden_objects.hpp"
 #include "sql/parse/head.hpp"
-#include "sql/parse/possible_names.hpp"
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -111,13 +111,6 @@ void take_exclusion(IndexView& index, const sql::Exclusion& exclusion) {
   const std::vector<sql::KeyColumn> stored = index.columns;
   for (size_t i = 0; i < exclusion.keys.size(); ++i)
     index.columns[exclusion.keys[i].place] = stored[i], index.excludes[exclusion.keys[i].place] = exclusion.keys[i].symbol;
-}
-
-/// range_of('tsrange', a, b, '[)') is tsrange(a, b, '[)').
-void show_constructor(std::string& expression) {
-  if (!sql::may_name(expression, "range_of")) return;
-  const sql::ParsedStatement s = sql::parse_statement(expression);
-  if (s.is(0, "range_of") && s.symbol(3, ",")) expression = s.name(2) + "(" + std::string{s.cut({4, s.tokens.size()})};
 }
 
 /// t_a_b_key: what PostgreSQL calls UNIQUE (a, b).

@@ -16,6 +16,7 @@
 #include "pg/type/identifier.hpp"
 #include "pg/type/pseudo_types.hpp"
 #include "sql/parse/head.hpp"
+#include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
 #include "sql/tree/stored_texts.hpp"
 
@@ -257,15 +258,16 @@ struct KnownTrigger {
 std::optional<TriggerCommand> shown_command(const Schema& schema, const sql::Trigger& trigger) {
   auto said = trigger_command(trigger);
   if (!said || said->columns.empty()) return said;
+  const auto update_of = [](const std::vector<std::string>& columns) {
+    return fmt::format("UPDATE OF {}", fmt::join(columns | std::views::transform(shown_identifier), ", "));
+  };
   for (const sql::Trigger* const one : schema.triggers_of(trigger.table)) {
     const auto other = descriptor_of(*one).event == "UPDATE" ? trigger_command(*one) : std::nullopt;
     if (!other || other->name != said->name) continue;
     std::vector<std::string> present = sql::parse_trigger(*sql::parsed_once(schema, one->sql)).columns;
     if (std::ranges::equal(present, said->columns, sql::same_name) || present.size() != said->columns.size()) break;
+    std::ranges::replace(said->events, update_of(said->columns), update_of(present));
     said->columns = std::move(present);
-    for (std::string& event : said->events)
-      if (event.starts_with("UPDATE"))
-        event = fmt::format("UPDATE OF {}", fmt::join(said->columns | std::views::transform(shown_identifier), ", "));
   }
   return said;
 }

@@ -101,8 +101,8 @@ std::string partition_path(const sql::ParsedStatement& s, const sql::Schema& sch
     const size_t label = qualifier_of(node);
     return label == sql::SyntaxNode::no_token || sql::same_name(s.name(label), head.alias.empty() ? table.name : head.alias);
   };
-  if (DDB_KEEPS("SE9.where") && (!head.returning.empty() || s.tree().may_have(s.all(), is_read))) use(sql::Right::select);
-  else if (!sql::proposed_reads(s, head, schema, table).empty()) use(sql::Right::select);
+  const bool reads = DDB_KEEPS("SE9.where") && (!head.returning.empty() || s.tree().may_have(s.all(), is_read));
+  if (reads || !sql::proposed_reads(s, head, schema, table).empty()) use(sql::Right::select);
   return paths.add(std::move(path));
 }
 

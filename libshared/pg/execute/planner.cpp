@@ -15,7 +15,7 @@
 #include "pg/parse/parameters.hpp"
 #include "pg/parse/scan.hpp"
 #include "sql/bind/effects.hpp"
-#include "sql/parse/possible_names.hpp"
+#include "sql/parse/possible_clauses.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/read/as_of.hpp"
 #include "sql/rewrite/rewriter.hpp"
@@ -140,7 +140,7 @@ SqlResult<std::shared_ptr<Statement>> Planner::read_again(const Statement& state
 
 /// The present one, or that of the text's AS OF SYSTEM TIME.
 std::shared_ptr<const sql::Schema> Planner::schema_for(std::string_view text) {
-  if (!connection_.is_open() && !transaction_.has_failed() && sql::may_name(text, "system") &&
+  if (!connection_.is_open() && !transaction_.has_failed() && sql::may_have_as_of(text) &&
       sql::find_as_of(sql::parse_statement(text)))
     (void)transaction_.ready_session();  // which knows dropped tables
   auto schema = schemas_.with_temporaries();

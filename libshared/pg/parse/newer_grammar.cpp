@@ -45,7 +45,12 @@ bool may_have_newer_tokens(std::string_view statement) {
       return word[0] == c && sql::equal_nocase(statement.substr(i, word.size()), word);
     };
     if (in_number && std::string_view{"xob_"}.contains(c)) return true;
-    if (std::ranges::any_of(std::array{"json", "merge_action", "system_user", "without", "\\v"}, begins)) return true;
+    const auto is_whole = [&](std::string_view word) {
+      const char next = i + word.size() < statement.size() ? sql::lower(statement[i + word.size()]) : ' ';
+      return begins(word) && (next < 'a' || next > 'z') && next != '_';
+    };
+    if (std::ranges::any_of(std::array{"merge_action", "system_user", "without", "\\v"}, begins)) return true;
+    if (begins("json") && std::ranges::any_of(newer_keywords, is_whole)) return true;
     const bool is_letter = (c >= 'a' && c <= 'z') || c == '_';
     in_number = sql::is_digit(c) ? !in_word : in_number && (is_letter || c == '.');
     in_word = !in_number && (is_letter || sql::is_digit(c));

@@ -1,6 +1,7 @@
 #include "sql/access/owners.hpp"
 
 #include <algorithm>
+#include <span>
 
 #include "sql/access/hidden_objects.hpp"
 #include "sql/parse/possible_names.hpp"
@@ -24,28 +25,25 @@ bool acts_as_owner(const Schema& schema, uint64_t object) {
          materialized_query_of(schema, table) != nullptr || (table.text && table.text->content == Content::external);
 }
 
-/// Returns the view if it is new in `found`.
-static const View* add_view_named(std::string_view name, const Schema& schema, std::vector<const View*>& found) {
-  const View* const view = schema.find_view(name);
-  const bool is_new = view != nullptr && view->kind() != ObjectKind::partition && std::ranges::count(found, view) == 0;
-  return is_new ? found.emplace_back(view) : nullptr;
-}
-
-std::vector<const View*> views_named_by(std::vector<std::string_view> texts, const Schema& schema) {
+/// `texts`: as for_each_name() takes them.
+static std::vector<const View*> views_named_in(const auto& texts, const Schema& schema) {
   std::vector<const View*> found;
   const auto add = [&](std::string_view name) {
-    if (const View* const view = add_view_named(name, schema, found)) texts.emplace_back(view->sql);
+    const View* const view = schema.find_view(name);
+    if (view != nullptr && view->kind() != ObjectKind::partition && std::ranges::count(found, view) == 0) found.push_back(view);
   };
-  for (size_t next = 0; next < texts.size();) for_each_name(texts[next++], add);
+  const auto search = [&](const auto& text) { for_each_name(text, add); };
+  for (const auto& text : texts) search(text);
+  for (size_t next = 0; next < found.size();) search(*parsed_once(schema, found[next++]->sql));
   return found;
+}
+
+std::vector<const View*> views_named_by(const std::vector<std::string_view>& texts, const Schema& schema) {
+  return views_named_in(texts, schema);
 }
 
 std::vector<const View*> views_named_by(const ParsedStatement& query, const Schema& schema) {
-  std::vector<const View*> found;
-  const auto add = [&](std::string_view name) { add_view_named(name, schema, found); };
-  for_each_name(query, add);
-  for (size_t next = 0; next < found.size();) for_each_name(*parsed_once(schema, found[next++]->sql), add);
-  return found;
+  return views_named_in(std::span{&query, 1}, schema);
 }
 
 bool belongs_to_superuser(uint64_t object, const Access& grants, const Access& roles) {

@@ -23,7 +23,7 @@ Error owner_is_missing(const std::string& object);
 bool acts_as_owner(const Schema& schema, uint64_t object);
 
 /// Returns the views, but no partitions, that the texts may read, directly or through each other.
-std::vector<const View*> views_named_by(std::vector<std::string_view> texts, const Schema& schema);
+std::vector<const View*> views_named_by(const std::vector<std::string_view>& texts, const Schema& schema);
 std::vector<const View*> views_named_by(const ParsedStatement& query, const Schema& schema);
 
 /// Whether the object has all rights: it has no owner, or that is a superuser.

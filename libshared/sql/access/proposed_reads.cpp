@@ -9,6 +9,7 @@
 #include "sql/parse/node_search.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
+#include "sql/tree/statement_writer.hpp"
 
 namespace ddb::sql {
 

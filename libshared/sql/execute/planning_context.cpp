@@ -10,7 +10,6 @@
 #include "sql/condition/token_conditions.hpp"
 #include "sql/condition/volatile_calls.hpp"
 #include "sql/parse/change_clauses.hpp"
-#include "sql/parse/possible_names.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/sqlite_error.hpp"
 #include "sql/parse/statement.hpp"
@@ -89,8 +88,7 @@ Replacements PlanningContext::for_read_tables(const ParsedStatement& s, bool num
   if (numbered) number_parameters(s, changes);
   balance_conditions(s, changes);
   VolatileCalls{db_, schema_, s}.mark_comparisons(changes);
-  replace_names(s, schema_, changes,
-                temporary_.used() && may_name(s.text, "sqlite_sequence") && temporary_.owns({}, "sqlite_sequence"));
+  replace_names(s, schema_, changes, temporary_.used() && temporary_.owns({}, "sqlite_sequence"));
   temporary_.triggers().replace_names(s, changes);
   replace_not_indexed(s, schema_, changes);
   keep_row_lists_whole(s, schema_, changes, temporary_.used());

@@ -124,7 +124,7 @@ Subtrees RowStatements::stage_order(const Table& table) const {
 
 Subtree RowStatements::inserted_rows() const {
   if (clauses_.source == nullptr) return build::query({.results = {build::null()}});
-  const Subtree rows = numbered_.of(*clauses_.source);
+  Subtree rows = numbered_.of(*clauses_.source);
   if (clauses_.with == nullptr) return rows;
   return build::query({.with = with(), .results = {build::star()}, .from = build::from(build::subquery(rows))});
 }

@@ -70,8 +70,8 @@ TEST_CASE("optimizer: a join for few keys reads as much of ten times the rows") 
   for (const char* const sql : {
            "SELECT n FROM card WHERE id IN (5, 77, 0) ORDER BY id",
            "SELECT n FROM card WHERE id IN (SELECT e.value FROM generate_series(5, 7) e) ORDER BY id",
-           "WITH t(n, b) AS (SELECT v, k FROM sale UNION SELECT 0, id FROM buyer) SELECT n FROM buyer JOIN t ON b = id "
-           "WHERE id = 7 ORDER BY 1",
+           ("WITH t(n, b) AS (SELECT v, k FROM sale UNION SELECT 0, id FROM buyer) SELECT n FROM buyer JOIN t ON b = id "
+            "WHERE id = 7 ORDER BY 1"),
            "SELECT n FROM bought, buyer WHERE id = k AND id BETWEEN 70 AND 72 ORDER BY id",
            "WITH t AS (SELECT k, sum(v) AS n FROM sale GROUP BY k) SELECT n FROM buyer LEFT JOIN t ON k = id WHERE id = 7",
            "SELECT price FROM buyer b LEFT JOIN (sale s JOIN article a ON a.id = s.v) ON s.k = b.id WHERE b.id = 77 ORDER BY 1",
@@ -104,22 +104,23 @@ TEST_CASE("optimizer: keys do not pass where the other rows count") {
     CAPTURE(sql);
     CHECK(run(*shop.client, sql) == run(*shop.plain, sql));
   }
-  for (const char* const sql : {
-           "WITH t AS (SELECT * FROM bought) SELECT n, (SELECT sum(n) FROM t) FROM buyer JOIN t ON k = id WHERE id = 7",
-           "SELECT count(n) FROM buyer b LEFT JOIN article a ON b.id = 7 AND a.id = 1 LEFT JOIN bought ON k = b.id",
-           "SELECT * FROM (SELECT b.id, (SELECT max(g.k)) FROM buyer b JOIN bought g ON g.k = b.id) WHERE id = 1",
-           "SELECT b.id FROM buyer b JOIN (SELECT DISTINCT k, v AS \"true\" FROM sale) g ON g.k = b.id WHERE b.id = TRUE",
-           "SELECT n FROM buyer b JOIN (WITH article(id) AS (VALUES (1)) SELECT k, count(*) n FROM sale GROUP BY k) ON k = b.id "
-           "WHERE b.id = 1100 AND b.id IN (SELECT (SELECT max(id) FROM article))",
-           "WITH t(b) AS (SELECT DISTINCT k FROM sale) SELECT 8 IN t FROM buyer JOIN t ON b = id WHERE id = 7",
-           "WITH t(b) AS (SELECT id FROM article WHERE id = 6 UNION SELECT a.id FROM t JOIN article a ON a.id = b + 1 AND b < 9) "
-           "SELECT b FROM buyer JOIN t ON b = id WHERE id = 7",
-           "WITH t(k) AS (SELECT id FROM buyer UNION SELECT k FROM t JOIN buyer b ON b.id = k) SELECT name FROM buyer WHERE id = "
-           "7",
-           "SELECT count(n) FROM buyer b RIGHT JOIN bought ON k = b.id AND b.id = 7",
-           "SELECT count(*) FROM bought LEFT JOIN buyer b ON k = b.id AND b.id = 7",
-           "SELECT sum(n) FROM (SELECT * FROM card ORDER BY n DESC, id LIMIT 3) WHERE id = 77",
-       }) {
+  for (
+      const char* const sql : {
+          "WITH t AS (SELECT * FROM bought) SELECT n, (SELECT sum(n) FROM t) FROM buyer JOIN t ON k = id WHERE id = 7",
+          "SELECT count(n) FROM buyer b LEFT JOIN article a ON b.id = 7 AND a.id = 1 LEFT JOIN bought ON k = b.id",
+          "SELECT * FROM (SELECT b.id, (SELECT max(g.k)) FROM buyer b JOIN bought g ON g.k = b.id) WHERE id = 1",
+          "SELECT b.id FROM buyer b JOIN (SELECT DISTINCT k, v AS \"true\" FROM sale) g ON g.k = b.id WHERE b.id = TRUE",
+          ("SELECT n FROM buyer b JOIN (WITH article(id) AS (VALUES (1)) SELECT k, count(*) n FROM sale GROUP BY k) ON k = b.id "
+           "WHERE b.id = 1100 AND b.id IN (SELECT (SELECT max(id) FROM article))"),
+          "WITH t(b) AS (SELECT DISTINCT k FROM sale) SELECT 8 IN t FROM buyer JOIN t ON b = id WHERE id = 7",
+          ("WITH t(b) AS (SELECT id FROM article WHERE id = 6 UNION SELECT a.id FROM t JOIN article a ON a.id = b + 1 AND b < 9) "
+           "SELECT b FROM buyer JOIN t ON b = id WHERE id = 7"),
+          ("WITH t(k) AS (SELECT id FROM buyer UNION SELECT k FROM t JOIN buyer b ON b.id = k) SELECT name FROM buyer WHERE id = "
+           "7"),
+          "SELECT count(n) FROM buyer b RIGHT JOIN bought ON k = b.id AND b.id = 7",
+          "SELECT count(*) FROM bought LEFT JOIN buyer b ON k = b.id AND b.id = 7",
+          "SELECT sum(n) FROM (SELECT * FROM card ORDER BY n DESC, id LIMIT 3) WHERE id = 77",
+      }) {
     CAPTURE(sql);
     CHECK(run(*shop.client, sql) == run(*shop.plain, sql));
   }
