@@ -233,7 +233,7 @@ Result<std::vector<const View*>> Privileges::views_of_others(const ParsedStateme
     for (const ViewPath::Use& use : path->uses) texts.push_back(quote_name(use.view));
   std::vector<std::string_view> all{texts.begin(), texts.end()};
   all.push_back(s.text);
-  std::vector<const View*> views = views_named_by(std::move(all), schema);
+  std::vector<const View*> views = views_named_by(all, schema);
   std::erase_if(views, [&](const View* view) { return (*grants)->owner_of(view->id) == everybody; });
   if (views.empty()) return views;
   minds_view_owners_ = true;

@@ -49,7 +49,8 @@ void PossibleKeys::add_comparison(const Block& block, const SyntaxNode& term, co
   const ConstraintOp op = comparison.op;
   if (op != eq && op != in && op != lt && op != le && op != gt && op != ge) return;
   // Where the copy goes, a column may have such a name.
-  if (rewrite_.s.contains(term.span, "TRUE") || rewrite_.s.contains(term.span, "FALSE")) return;
+  const auto is_truth_value = [&](const SyntaxNode* literal) { return rewrite_.s.is_any(literal->token, {"TRUE", "FALSE"}); };
+  if (std::ranges::any_of(find_nodes(term, NodeKind::literal), is_truth_value)) return;
   const SyntaxNode& name = without_collation(*comparison.left);
   const auto column = name.is(NodeKind::column) ? rewrite_.stored.column(block, comparison.left) : std::nullopt;
   if (!column || column->declared() == nullptr || (only != nullptr && !is_within(column->source, *only))) return;
