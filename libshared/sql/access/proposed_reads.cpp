@@ -9,15 +9,17 @@
 #include "sql/parse/node_search.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/schema_text/trigger_descriptor.hpp"
-#include "sql/tree/statement_writer.hpp"
+#include "sql/tree/stored_texts.hpp"
 
 namespace ddb::sql {
 
 namespace {
 
-bool may_change_proposed_row(const Trigger* trigger) {
-  const TriggerDescriptor& facts = descriptor_of(*trigger);
-  return facts.function && facts.event == "INSERT" && !parse_trigger(*parse_owned(trigger->sql)).is_after;
+bool may_change_proposed_row(const Schema& schema, const Table& table) {
+  return std::ranges::any_of(schema.triggers_of(table.name), [&](const Trigger* trigger) {
+    const TriggerDescriptor& facts = descriptor_of(*trigger);
+    return facts.function && facts.event == "INSERT" && !parse_trigger(*parsed_once(schema, trigger->sql)).is_after;
+  });
 }
 
 /// nullptr: the node is no declared column of `excluded`, under any name.
@@ -38,7 +40,7 @@ bool is_stored_unchanged(const ParsedStatement& s, const SyntaxNode& value, cons
 
 std::vector<std::string> proposed_reads(const ParsedStatement& s, const DmlHead& upsert, const Schema& schema,
                                         const Table& table) {
-  if (upsert.upsert.empty() || std::ranges::none_of(schema.triggers_of(table.name), may_change_proposed_row)) return {};
+  if (upsert.upsert.empty() || !may_change_proposed_row(schema, table)) return {};
   if (s.tree().root() == nullptr) return {std::string{every_column}};
   std::vector<std::string> read;
   for (const SyntaxNode* const node : nodes_within(s, upsert.upsert))
