@@ -309,6 +309,8 @@ void OracleClient::Impl::answered(CallPtr call, size_t member, Result<Bytes> bod
     const auto* refusal = std::get_if<Error>(&*reply);
     is_stranger = refusal != nullptr && refusal->code == Code::refused && identity.cluster != 0 && !members[member].has_cluster;
     if (!is_stranger) return judge(std::move(call), member, std::move(*reply));
+    // It may have joined since its Hello. That of a new connection will tell.
+    if (auto& old = members[member].channel; old->idle()) loop.post([retired = std::shared_ptr{std::move(old)}] {});
     body = std::unexpected(*refusal);
   } else {
     is_stranger = net::is_of_another_cluster(body.error()) || (body.error().code == Code::bad_data && identity.cluster != 0);

@@ -75,6 +75,8 @@ class FakeServer {
   void break_connections() { links_.clear(); }
 
   const net::Address& address() const { return address_; }
+  /// For the Hellos of later connections.
+  void set_cluster(uint64_t cluster) { identity_.cluster = cluster; }
   std::string name() const { return to_string(address_); }
 
   static void reply(const Call& call, const Reply& reply) {

@@ -255,6 +255,18 @@ TEST_CASE("an oracle of another cluster is refused at once") {
   CHECK(result.error().code == Code::refused);
 }
 
+TEST_CASE_FIXTURE(OracleFixture, "Z4: the refusal of a member counts, although it had no cluster yet when the connection began") {
+  identity.cluster = 42;
+  FakeOracle& newcomer = *group.members.front();
+  newcomer.set_cluster(0);
+  REQUIRE(get<proto::OracleStatusReply>(loop, [&](auto done) { client.status(newcomer.address(), std::move(done)); }));
+  newcomer.set_cluster(42);
+  newcomer.answer = [](const FakeOracle::Call&) { return OracleReply{Error{Code::refused, "member 3 has been removed"}}; };
+  const auto result = timestamp();
+  REQUIRE_FALSE(result);
+  CHECK(result.error().code == Code::refused);
+}
+
 TEST_CASE("who is told that a connection is of no use may end a watch that waited for it too") {
   net::Loop loop;
   Group group{loop, 1};
