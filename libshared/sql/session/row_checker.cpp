@@ -96,16 +96,18 @@ std::string orphans_query(const AlterTable& added, const Schema& schema, const P
       values, quote_name(parent->name), quote_name(child->name), equal, filled);
 }
 
-/// The same for any other foreign key, if its table has keys that are NOT VALID: their violations are no concern of the new one.
-std::string orphans_beside_invalid_keys(const AlterTable& added, const Schema& schema) {
+/// The same for any other foreign key. Its table's other keys are no concern of it, and those that are NOT VALID may have violations.
+std::string orphans_of_one_key(const AlterTable& added, const Schema& schema) {
   const Table* const child = added.change == AlterTable::Change::add_foreign_key ? schema.find_table(added.table) : nullptr;
   if (child == nullptr || !decode_foreign_key(added.text).valid) return {};
   const auto& keys = descriptor_of(*child).foreign_keys;
-  std::vector<size_t> invalid;  // the key that was declared last has number 0
+  const auto is_added = [&](const auto& key) { return !added.name.empty() && same_name(key.name, added.name); };
+  const bool is_named = std::ranges::any_of(keys, is_added);
+  std::vector<size_t> others;  // the key that was declared last has number 0
   for (size_t i = 0; i < keys.size(); ++i)
-    if (!keys[i].valid && !same_name(keys[i].name, added.name)) invalid.push_back(keys.size() - 1 - i);
-  const auto all = invalid.empty() ? "" : foreign_key_check_query(schema, child).value_or("");
-  return all.empty() ? "" : fmt::format("SELECT 1 FROM ({}) WHERE fkid NOT IN ({}) LIMIT 1", all, fmt::join(invalid, ", "));
+    if (!is_added(keys[i]) && (is_named || !keys[i].valid)) others.push_back(keys.size() - 1 - i);
+  const auto all = others.empty() ? "" : foreign_key_check_query(schema, child).value_or("");
+  return all.empty() ? "" : fmt::format("SELECT 1 FROM ({}) WHERE fkid NOT IN ({}) LIMIT 1", all, fmt::join(others, ", "));
 }
 
 }  // namespace
@@ -137,10 +139,12 @@ std::optional<AlterTable> constraint_added_by(std::string_view ddl) {
 
 SqlResult<bool> RowChecker::finds_violation(const AlterTable& constraint, StatementOptions options) {
   std::string query = orphans_query(constraint, *txn_.present_schema(), block_.postponed());
-  if (query.empty()) query = orphans_beside_invalid_keys(constraint, *txn_.present_schema());
+  if (query.empty()) query = orphans_of_one_key(constraint, *txn_.present_schema());
   if (query.empty()) query = unfit_rows(constraint);
   const ParsedStatement s = parse_statement(query);
   if (s.tokens.empty()) return false;
+  // A lock for each parent would take a request each. The commit validates these reads without them.
+  if (constraint.change == AlterTable::Change::add_foreign_key) options.locks = env::LockMode::none;
   Delivery counter;
   Executed ran;
   privileges_.without_force([&] {
