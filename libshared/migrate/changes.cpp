@@ -245,6 +245,7 @@ class TableComparison {
   /// One that belongs to a UNIQUE constraint is that.
   void index(const Index& index, const Table& table, Action action, Work work) {
     if (index.origin == sql::IndexOrigin::primary_key) return;  // it follows the primary key, whose change is listed
+    if (index.origin == sql::IndexOrigin::partitions) return;
     const std::string columns = "(" + names_of(table, index.columns) + ")";
     const std::string key = columns + (index.where.empty() ? "" : " WHERE " + index.where);
     if (index.sql.empty()) add(Object::constraint, action, after_.name, "UNIQUE " + columns, work);

@@ -141,7 +141,7 @@ class TableMatcher {
   }
 
   bool same_index(const Index& a, const Index& b) const {
-    return a.unique == b.unique && a.tokens == b.tokens &&
+    return a.unique == b.unique && a.tokens == b.tokens && a.has_entries() == b.has_entries() &&
            (a.origin == sql::IndexOrigin::create) == (b.origin == sql::IndexOrigin::create) &&
            (a.origin == sql::IndexOrigin::primary_key) == (b.origin == sql::IndexOrigin::primary_key) &&
            same_key(a.columns, before_, b.columns, table_) && by_ids(before_, a.where) == by_ids(table_, b.where);

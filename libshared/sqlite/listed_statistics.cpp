@@ -24,7 +24,7 @@ void list_table_statistics(const sql::Table& table, const sql::TableStatistics& 
     rows.push_back({table.name, name, std::move(stat)});
   };
   for (const sql::Index& index : table.indexes)
-    if (index.where.empty()) add_index(index.name, index.id, index.columns);
+    if (index.where.empty() && index.origin != sql::IndexOrigin::partitions) add_index(index.name, index.id, index.columns);
   if (table.clustering != sql::Clustering::rowid && !table.primary_key.empty())
     add_index(table.has_rowid() ? table.primary_key_index_name : table.name, 0, table.primary_key);
   if (rows.size() == before) rows.push_back({table.name, sql::Value{}, std::to_string(statistics.rows)});

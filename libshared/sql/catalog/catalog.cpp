@@ -220,6 +220,8 @@ Result<std::shared_ptr<const Schema>> Catalog::with_dropped(const std::shared_pt
 FragmentWorkers* Catalog::workers() const { return impl_->options.workers; }
 BatchCounts* Catalog::batch_counts() const { return impl_->options.batch_counts; }
 
+bool Catalog::all_gateways_know(uint32_t schema_level) { return impl_->gateway.all_know(schema_level).has_value(); }
+
 bool Catalog::has_cluster_level(uint32_t level, bool may_wait) {
   if (impl_->cluster_level >= level || !impl_->options.cluster_level) return true;
   if (may_wait && !impl_->has_asked_level) impl_->ask_cluster_level();

@@ -279,6 +279,8 @@ class Catalog {
   /// True if the cluster is known to have reached this level (UP1). Only the first call that `may_wait` asks the oracle. After any
   /// other false, tick() does. Without CatalogOptions::cluster_level there are no older programs, so it is always true.
   bool has_cluster_level(uint32_t level, bool may_wait);
+  /// SC11: true if every living gateway knows this schema level. It asks the oracle.
+  bool all_gateways_know(uint32_t schema_level);
   DatabaseNumbers numbers();
 
   struct Impl;

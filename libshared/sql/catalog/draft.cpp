@@ -10,6 +10,8 @@
 #include "sql/numbering/given_numbers.hpp"
 #include "sql/parse/head.hpp"
 #include "sql/row/spans.hpp"
+#include "sql/schema/index_kinds.hpp"
+#include "sql/schema/partition_index.hpp"
 
 namespace ddb::sql {
 
@@ -77,6 +79,13 @@ void Draft::leave(const Schema& from, const Schema& to) {
 
 void Draft::take(Schema schema) {
   next_id_ = std::max(next_id_, schema.next_id);
+  // PostgreSQL's CREATE TABLE gets its partition key by a later step.
+  for (const auto& [id, table] : schema.tables) {
+    if (base_->tables.contains(id) || !needs_partition_index(table)) continue;
+    if (!drafts_.gateway().all_know(level_of_new_indexes) || !ensure_ids(1)) continue;
+    add_partition_index(schema.tables.edit(id), next_id_++);
+    schema.next_id = next_id_;
+  }
   // Those on tables of others are filled once the transaction has committed: until then there is nothing to read in them.
   for (const auto& [id, table] : schema.tables) {
     const auto was = base_->tables.find(id);
@@ -119,8 +128,9 @@ Result<void> Draft::execute(std::string_view ddl, const Sample& sample, const St
   }
   if (after->version == schema_->version) return {};
   const bool is_laid_out = drafts_.gateway().lay_out_new_tables(*schema_, *after);
+  const uint64_t next_id = after->next_id;
   take(*std::move(after));
-  if (has_unfilled_ || is_laid_out) shadow.adopt(*schema_);
+  if (has_unfilled_ || is_laid_out || schema_->next_id != next_id) shadow.adopt(*schema_);
   return {};
 }
 

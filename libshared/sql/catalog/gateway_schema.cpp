@@ -7,12 +7,14 @@
 #include "base/rule.hpp"
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/catalog/frozen_tables.hpp"
+#include "sql/catalog/index_ref.hpp"
 #include "sql/catalog/journal.hpp"
 #include "sql/catalog/schema_copy.hpp"
 #include "sql/catalog/schema_level.hpp"
 #include "sql/catalog/stored_access.hpp"
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/row/attempts.hpp"
+#include "sql/schema/index_kinds.hpp"
 #include "sql/schema/rowid_layout.hpp"
 #include "sql/schema/schema_merge.hpp"
 #include "sql/schema_text/typed_table.hpp"
@@ -349,17 +351,33 @@ bool GatewaySchema::may_split_access(const StoredSchema& before, const Schema& a
          options_.cluster_level() >= split_access_cluster_level && lease_.all_know(split_access_level().number);
 }
 
+/// The new indexes that take level 15, with their tables.
+static std::vector<IndexRef> new_indexes_of_level_15(const Schema& before, const Schema& after) {
+  std::vector<IndexRef> found;
+  for (const auto& [id, table] : after.tables) {
+    const auto was = before.tables.find(id);
+    if (was != before.tables.end() && &was->second == &table) continue;
+    for (const Index& index : table.indexes)
+      if ((was == before.tables.end() || was->second.index(index.id) == nullptr) && is_of_level_15(table, index))
+        found.push_back({id, index.id});
+  }
+  return found;
+}
+
 /// A typed table is one of PostgreSQL's clients, which know no rowids.
 bool GatewaySchema::lay_out_new_tables(const Schema& before, Schema& after) {
   constexpr uint32_t cluster_level = 9, schema_level = 14;
-  if (!options_.is_adopted || !options_.is_adopted()) return false;
+  std::vector<IndexRef> lowered = new_indexes_of_level_15(before, after);
+  if (!lowered.empty() && (level_of(before).number >= level_of_new_indexes || all_know(level_of_new_indexes))) lowered.clear();
+  for (const IndexRef& ref : lowered) keep_below_level_15(after.tables.edit(ref.table), ref.index);
+  if (!options_.is_adopted || !options_.is_adopted()) return !lowered.empty();
   std::vector<uint64_t> ids;
   for (const auto& [id, table] : after.tables)
     if (can_store_by_rowid(table) && !before.tables.contains(id) && !is_typed(table) && !rowid_name(table).empty())
       ids.push_back(id);
-  if (ids.empty()) return false;
+  if (ids.empty()) return !lowered.empty();
   if (std::ranges::none_of(before.tables, [](const auto& one) { return one.second.has_key_beside_rowid(); })) {
-    if ((options_.cluster_level && options_.cluster_level() < cluster_level) || !all_know(schema_level)) return false;
+    if ((options_.cluster_level && options_.cluster_level() < cluster_level) || !all_know(schema_level)) return !lowered.empty();
   }
   for (const uint64_t id : ids) {
     Table& table = after.tables.edit(id);

@@ -6,6 +6,7 @@
 #include "sql/numbering/sequence.hpp"
 #include "sql/row/hashes.hpp"
 #include "sql/schema/group_layout.hpp"
+#include "sql/schema/index_kinds.hpp"
 #include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/index_descriptor.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
@@ -322,13 +323,20 @@ bool any_calls_at_level_15(const auto& views, const auto& triggers) {
   return std::ranges::any_of(views, calls) || std::ranges::any_of(triggers, calls);
 }
 
+bool has_index_of_level_15(const Table& table) {
+  return std::ranges::any_of(table.indexes, [&](const Index& index) { return is_of_level_15(table, index); });
+}
+
 }  // namespace
 
 SchemaLevel level_of(const Schema& schema) {
   using std::views::values;
   if (any_calls_at_level_15(values(schema.views), values(schema.triggers))) return {15, "0.6.0"};
+  if (std::ranges::any_of(values(schema.tables), has_index_of_level_15)) return {15, "0.6.0"};
   for (const OpenMigration& open : schema.open)
-    if (any_calls_at_level_15(open.next.objects, open.next.triggers)) return {15, "0.6.0"};
+    if (any_calls_at_level_15(open.next.objects, open.next.triggers) ||
+        std::ranges::any_of(open.next.tables, has_index_of_level_15))
+      return {15, "0.6.0"};
   if (any_computes_at_level_14(values(schema.tables), values(schema.views), values(schema.triggers))) return {14, "0.5.0"};
   for (const OpenMigration& open : schema.open)
     if (any_computes_at_level_14(open.next.tables, open.next.objects, open.next.triggers)) return {14, "0.5.0"};

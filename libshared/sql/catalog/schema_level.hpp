@@ -52,6 +52,8 @@ constexpr uint32_t level_of_drafted_settings = 14;
 ///      switched, or one is for the statements on a view; or ON DELETE sets some columns: an earlier program would store other rows
 ///      Or there is a locale, a user's collation, or a key in a language's order: an earlier program would compare bytes
 ///  15  a definition sums values of type real, or sorts the rows of an aggregate of floats: as in 6
+///      Or an index has cells or pg_trgm's trigrams, as in 10; or it is that of a partition key, which an earlier ALTER TABLE would lose.
+///      Beside an earlier gateway, new indexes keep below this level (schema/index_kinds.hpp)
 SchemaLevel level_of(const Schema& schema);
 
 /// refused: this program does not know all of it.

@@ -57,7 +57,11 @@ std::vector<IndexExpression> index_expressions(const Table& table) {
   for (const Index& index : table.indexes) {
     const bool narrows = index.tokens != Tokens::none && !table.text && index.state == IndexState::public_ && can_evaluate(index);
     if (narrows && table.columns.size() + 2 + found.size() < columns_max) found.push_back({index.id, 0, "$x" + std::to_string(index.id), "NULL"});
-    if (index.state != IndexState::public_ || !index.has_expressions() || !index.has_entries() || !readable_where(table, index)) continue;
+    if (index.state != IndexState::public_ || !index.has_expressions() || !index.has_entries()) continue;
+    const auto where = readable_where(table, index);
+    if (!where) continue;
+    if (!where->empty() && where->back().column == expression_column && table.columns.size() + 2 + found.size() < columns_max)
+      found.push_back({index.id, IndexExpression::condition, "$x" + std::to_string(index.id) + "_where", "1"});
     for (size_t part = 0; part < index.columns.size(); ++part) {
       const KeyColumn& column = index.columns[part];
       if (column.column != expression_column || column.collation != Collation::binary) continue;

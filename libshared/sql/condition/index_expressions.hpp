@@ -21,7 +21,10 @@ struct IndexExpression {
   size_t part = 0;     // of the index's columns
   std::string column;  // hidden: $x7_0
   std::string text;    // SQL
-  const ParsedStatement* parsed = nullptr;  // that text, while the table lasts; nullptr for a token index
+  const ParsedStatement* parsed = nullptr;  // that text, while the table lasts; nullptr for a token index and a condition
+
+  /// As `part`, of a column that is always 1. A query compares it to say that the hidden_conditions() of a partial index hold.
+  static constexpr size_t condition = SIZE_MAX;
 };
 
 /// Of all indexes that queries may read, in the order of the hidden columns. That of a token index is always NULL.

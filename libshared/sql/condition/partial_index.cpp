@@ -13,6 +13,7 @@
 #include "sql/rewrite/rewriter.hpp"
 #include "sql/row/sqlite_values.hpp"
 #include "sql/row/sqlite_versions.hpp"
+#include "sql/schema_text/index_descriptor.hpp"
 
 namespace ddb::sql {
 
@@ -58,7 +59,7 @@ bool wants_value(ConstraintOp op) { return op <= ConstraintOp::ge || op == Const
 bool says(sqlite3_index_info* info, int constraint, ConstraintOp op, const PartialTerm& term, const Table& table, bool casts) {
   if (term.op == ConstraintOp::not_null && wants_value(op)) return true;
   if (op != term.op) return false;
-  if (op == ConstraintOp::is_null) return true;
+  if (op == ConstraintOp::is_null || table.column(term.column) == nullptr) return true;
   const Column* column = table.column(term.column);
   if (!same_name(sqlite3_vtab_collation(info, constraint), collation_name(column->collation))) return false;
   const bool is_number = std::holds_alternative<int64_t>(term.value) || std::holds_alternative<double>(term.value);
@@ -90,12 +91,23 @@ std::optional<std::vector<PartialTerm>> readable_where(const Table& table, const
   if (index.where.empty()) return terms;
   const ParsedStatement& s = *trees_of(index).where;
   if (s.tree().root() == nullptr) return std::nullopt;
-  for (const SyntaxNode* const node : s.tree().root()->operands(NodeKind::conjunction)) {
-    const auto term = term_of({s, table, table.name}, *node);
-    if (!term) return std::nullopt;
-    terms.push_back(*term);
-  }
+  const auto conditions = s.tree().root()->operands(NodeKind::conjunction);
+  for (const SyntaxNode* const node : conditions)
+    if (auto term = term_of({s, table, table.name}, *node)) terms.push_back(*std::move(term));
+  if (terms.size() == conditions.size()) return terms;
+  // The values of gin and its like may be too long for keys, and no query would want them in their order.
+  if (const std::string& method = descriptor_of(index).words.method; !method.empty() && method != "hash") return std::nullopt;
+  // The index of a default partition says WHERE 1, and must not cost or fail the rows of other partitions.
+  if (std::ranges::contains(conditions, NodeKind::literal, &SyntaxNode::kind)) return std::nullopt;
+  terms.push_back({.op = ConstraintOp::eq, .column = expression_column, .value = int64_t{1}});
   return terms;
+}
+
+std::vector<const SyntaxNode*> hidden_conditions(const Table& table, const Index& index) {
+  const ParsedStatement& s = *trees_of(index).where;
+  auto conditions = s.tree().root()->operands(NodeKind::conjunction);
+  std::erase_if(conditions, [&](const SyntaxNode* node) { return term_of({s, table, table.name}, *node).has_value(); });
+  return conditions;
 }
 
 std::optional<std::vector<int>> proof(const Table& table, const std::vector<PartialTerm>& terms, sqlite3_index_info* info, MisleadingForms forms) {

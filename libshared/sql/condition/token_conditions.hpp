@@ -21,9 +21,15 @@ enum class TokenCondition : char {
   has_all = 'A',  // elements of an array, or keys of jsonb, that the pattern lists
   has_any = 'O',
   within = 'W',  // an array has no other elements
+  has_network = 'N',
+  meets_network = 'M',  // it overlaps, is within or equals the pattern
+  has_range = 'R',      // or the value
+  meets_range = 'V',
+  similar = 'S',  // the pattern begins with the threshold and a space
 };
 
-/// Finds E LIKE Q, E GLOB Q, and the functions for PostgreSQL's LIKE, ILIKE, @@, @>, <@, &&, ?, ?| and ?&, where E is what an index is on.
+/// Finds E LIKE Q, E GLOB Q, and the functions for PostgreSQL's LIKE, ILIKE, @@, @>, <@, &&, ?, ?|, ?&, <<, >>, % and <%,
+/// where E is what an index is on.
 /// The statement's parameters are numbered then. False: there is nothing to add.
 bool name_token_conditions(const ParsedStatement& s, const Schema& schema, Replacements& changes);
 

@@ -73,6 +73,7 @@ BatchPlan::Choice BatchPlan::choose(const optimize::Connection& connection, cons
                  .context = context,
                  .weighs_costs = !is_forced_,
                  .has_policies = plan.clearance.has_policies(),
+                 .pairs_outer_joins = connection.tables.mechanisms().has(Mechanism::join_indexes),
                  .loops = loops_});
   });
 }

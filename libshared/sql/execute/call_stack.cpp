@@ -54,8 +54,8 @@ CallStack::Reading::~Reading() {
   if (past_) buffer_.see(nullptr);
 }
 
-CallStack::BetweenSteps::BetweenSteps(CallStack& stack, bool sees_past)
-    : buffer_{stack.txn_->buffer()}, past_{buffer_.seen()}, reads_{stack.work_.tables()} {
+CallStack::BetweenSteps::BetweenSteps(CallStack& stack, bool sees_past, bool shares_loads)
+    : buffer_{stack.txn_->buffer()}, past_{buffer_.seen()}, reads_{stack.work_.tables(), shares_loads} {
   if (!sees_past) buffer_.see(nullptr);
 }
 

@@ -112,8 +112,8 @@ class CallStack {
   /// The scope in which something else runs between two steps of a query.
   class BetweenSteps {
    public:
-    /// `sees_past`: it sees the same writes as that query.
-    explicit BetweenSteps(CallStack& stack, bool sees_past = false);
+    /// `sees_past`: it sees the same writes as that query. `shares_loads`: as for ReadTables::Suspended.
+    explicit BetweenSteps(CallStack& stack, bool sees_past = false, bool shares_loads = false);
     ~BetweenSteps() { buffer_.see(past_); }
     BetweenSteps(const BetweenSteps&) = delete;
     BetweenSteps& operator=(const BetweenSteps&) = delete;

@@ -88,7 +88,8 @@ SqlResult<Outcome> Executor::run_nested(const Request& request, RowSink& sink, A
   if (auto goes_on = progress_.check_interrupt(); !goes_on) return std::unexpected(goes_on.error());
   if (txn_.is_lost()) return refuse("the transaction has ended", Code::conflict);
   const StackFrame& caller = stack_.frame();
-  const CallStack::BetweenSteps between{stack_, caller.is_stable};
+  const bool within_change = caller.within_change || counters_.is_in_change();
+  const CallStack::BetweenSteps between{stack_, caller.is_stable, caller.is_stable && !within_change};
   if (stack_.renews_snapshot()) {
     txn_->next_statement(attempt.is_retry);
     work_.stages().forget_absent();
@@ -96,7 +97,7 @@ SqlResult<Outcome> Executor::run_nested(const Request& request, RowSink& sink, A
   const Restore frame{stack_.frame(),
                       {.check_unique = caller.check_unique || txn_->has_savepoints(),
                        .is_nested = true,
-                       .within_change = caller.within_change || counters_.is_in_change(),
+                       .within_change = within_change,
                        .is_stable = caller.is_stable,
                        .pins_schema = caller.pins_schema,
                        .needs_snapshot = caller.needs_snapshot}};

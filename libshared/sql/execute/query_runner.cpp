@@ -109,7 +109,8 @@ SqlResult<Outcome> QueryRunner::run_plain(const BoundPlan& bound, env::LockMode 
   const uint64_t before = examined;
   // Only the cursors of read tables can lock, read the past, report their route and be suspended.
   const bool by_key = select != nullptr && select->by_key && locks == env::LockMode::none && !txn_->only_reads() &&
-                      !txn_.is_traced() && (!cursor_ || txn_.is_one_statement());
+                      !txn_.is_traced() && (!cursor_ || txn_.is_one_statement()) &&
+                      !(stack_.is_nested() && work_.tables().is_repeated());
   const auto key = by_key ? select->by_key->key(bound.values) : std::nullopt;
   auto rows = key ? read_by_key(plan, *key, sink) : run_any_way(bound, locks, sink);
   if (!rows) return std::unexpected(std::move(rows.error()));

@@ -244,6 +244,8 @@ void Estimator::add_other(const Block& block, const SyntaxNode& condition, Estim
       add_conditions(block, arm, alone);
       share += (1 - share) * alone.relations.front().share();
     }
+  } else if (const auto flag = flag_share(block, condition)) {
+    share = *flag;
   } else if (const auto comparison = Comparison::of(s_, condition); comparison && comparison->op == ConstraintOp::eq) {
     share = computed_equal_share;
   } else if ((condition.is(NodeKind::call) || (condition.is(NodeKind::binary) && !condition.is_negated())) &&
@@ -251,6 +253,16 @@ void Estimator::add_other(const Block& block, const SyntaxNode& condition, Estim
     share = pattern_share;
   }
   relation.other_share *= share;
+}
+
+/// Of the rows that pass `c` or `NOT c`; nullopt: it is another condition, or the column was not sampled.
+std::optional<double> Estimator::flag_share(const Block& block, const SyntaxNode& condition) const {
+  const bool is_negated = condition.is(NodeKind::unary) && s_.is(condition.token, "NOT");
+  const auto column = stored_.column(block, is_negated ? &condition[0].unwrapped() : &condition);
+  const auto sampled = column ? distribution(*column) : nullptr;
+  if (!sampled) return std::nullopt;
+  const auto share_of = [&](int64_t truth) { return sampled->equal_share(sampled_form(truth, sampled->collation)); };
+  return is_negated ? share_of(0) : std::max(share_of(1), 1 - share_of(0) - sampled->null_share());
 }
 
 double Estimator::equal_share(const StoredColumn& column, const std::vector<const SyntaxNode*>& values) {
@@ -319,7 +331,8 @@ bool Estimator::add_order_hint(const Block& block) {
   const Relation& relation = estimate.of(column->source);
   if (!estimate.complete || relation.optional || relation.pinned) return false;
   const double passing = std::max(relation.rows * relation.share(), 1.0);
-  if (facts_.aggregates(block)) {  // only groups that arrive in the wanted order are complete before the end
+  if (facts_.aggregates(block) && !ordered_windows_.contains(block.node)) {
+    // Only groups that arrive in the wanted order are complete before the end.
     if (block.group_by == nullptr || stored_.sorted_column(block, &(*block.group_by)[0]) != column) return false;
     *needed *= std::max(passing * average_share(*column), 1.0);
   }

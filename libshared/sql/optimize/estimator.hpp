@@ -70,6 +70,8 @@ class Estimator {
   /// Of rows that have one value of the column.
   double average_share(const StoredColumn& column) const;
 
+  /// The windows of this block need no rows behind its LIMIT.
+  void let_limit_pass_windows(const Block& block) { ordered_windows_.insert(block.node); }
   /// Adds what all blocks tell. `limits`: also how early ordered reads may stop. False: the hints would change nothing.
   bool add_hints(PlanHints& hints, bool limits);
 
@@ -84,6 +86,7 @@ class Estimator {
   bool add_comparison(const Block& block, Comparison comparison, std::vector<Bounds>& ranges, Estimate& estimate);
   void add_join(const Block& block, const StoredColumn& column, const Comparison& comparison, Estimate& estimate);
   void add_other(const Block& block, const SyntaxNode& condition, Estimate& estimate);
+  std::optional<double> flag_share(const Block& block, const SyntaxNode& condition) const;
   double equal_share(const StoredColumn& column, const std::vector<const SyntaxNode*>& values);
   double list_share(const StoredColumn& column, const SyntaxNode& list);
   double range_share(const Bounds& bounds);
@@ -99,6 +102,7 @@ class Estimator {
   const StatisticsByTable& statistics_;
   std::map<size_t, Estimate> estimates_;  // by the first token of the block
   std::map<uint64_t, TableHints> hints_;
+  std::set<const SyntaxNode*> ordered_windows_;
 };
 
 /// Measures the share of rows that equal one of the given values. `affinity`: of the sampled column.

@@ -1,5 +1,7 @@
 #include "sql/optimize/key_queries.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sqlite3.h>
 
 #include <algorithm>
@@ -56,11 +58,13 @@ class KeyQueryWriter {
   }
 
  private:
-  /// The equalities by which one source searches a table, or the source's own conditions.
+  using Role = SearchedKey::Role;
+
+  /// The comparisons by which one source searches a table, or the source's own conditions.
   struct Join {
     const Source* inner;  // null: own conditions
     const Source* driver;
-    std::vector<uint32_t> keys = {};
+    std::vector<SearchedKey> keys = {};
     std::vector<const SyntaxNode*> terms = {};
   };
 
@@ -68,8 +72,7 @@ class KeyQueryWriter {
     std::vector<Join> joins;
     for (const SyntaxNode* const clause : block.conditions())
       for (const SyntaxNode* const term : conjuncts(clause)) add_term(block, *term, joins);
-    for (const Join& join : joins)
-      if (queries_.size() < key_queries_max) write(join, joins);
+    for (const Join& join : joins) write(join, joins);
   }
 
   // Guesses serve here: a wrong source gives a query that fails to prepare or to reproduce a look-up.
@@ -96,18 +99,64 @@ class KeyQueryWriter {
       const auto found = std::ranges::find_if(joins, [&](const Join& one) { return one.inner == inner && one.driver == driver; });
       return found != joins.end() ? *found : joins.emplace_back(inner, driver);
     };
+    if (term.is(NodeKind::disjunction)) add_arms(block, term);
     if (const Source* driver = driver_of(term)) return join_of(nullptr, driver).terms.push_back(&term);
-    const auto equality = Comparison::of(s_, term);
-    if (!equality || (equality->op != ConstraintOp::eq && equality->op != ConstraintOp::is)) return;
-    for (const auto& [key, value] : {std::pair{equality->left, equality->right}, {equality->right, equality->left}}) {
-      const auto column =
-          key->unwrapped().is(NodeKind::column) ? likely_key(block, key->unwrapped()) : stored_.column(block, key);
-      const Source* const driver = column ? driver_of(*value) : nullptr;
-      if (driver == nullptr) continue;
-      Join& join = join_of(column->source, driver);
-      join.keys.push_back(column->id);
-      join.terms.push_back(value);
+    const auto comparison = Comparison::of(s_, term);
+    for (const auto& side : {comparison, comparison ? comparison->mirrored() : std::nullopt}) {
+      const auto role = side ? role_of(side->op) : std::nullopt;
+      const auto column = role ? searched_column(block, *side->left) : std::nullopt;
+      if (!column) continue;
+      for (const SyntaxNode* const value : {side->right, side->upper}) {
+        const Source* const driver = value != nullptr ? driver_of(*value) : nullptr;
+        if (driver == nullptr) continue;
+        Join& join = join_of(column->source, driver);
+        join.keys.push_back({column->id, value == side->upper ? Role::upper : *role});
+        join.terms.push_back(value);
+      }
     }
+  }
+
+  static std::optional<Role> role_of(ConstraintOp op) {
+    using enum ConstraintOp;
+    if (op == eq || op == is) return Role::equal;
+    return op == gt || op == ge ? std::optional{Role::lower} : op == lt || op == le ? std::optional{Role::upper} : std::nullopt;
+  }
+
+  std::optional<StoredColumn> searched_column(const Block& block, const SyntaxNode& key) {
+    return key.unwrapped().is(NodeKind::column) ? likely_key(block, key.unwrapped()) : stored_.column(block, &key);
+  }
+
+  /// SQLite looks up each arm of (a = 1 AND b = 2) OR (a = 3 AND b = 4) by itself. Arms that are not like the first are left out.
+  void add_arms(const Block& block, const SyntaxNode& disjunction) {
+    std::optional<Join> first;
+    std::vector<std::string> rows;
+    for (const SyntaxNode* const operand : disjunction.operands(NodeKind::disjunction)) {
+      Join arm{nullptr, nullptr};
+      build::Subtrees values;
+      for (const SyntaxNode* const term : conjuncts(operand)) {
+        const auto comparison = Comparison::of(s_, *term);
+        const auto role = comparison && facts_.is_constant(comparison->right) ? role_of(comparison->op) : std::nullopt;
+        const auto column = role ? searched_column(block, *comparison->left) : std::nullopt;
+        if (!column || (arm.inner != nullptr && arm.inner != column->source)) continue;
+        arm.inner = column->source;
+        arm.keys.push_back({column->id, *role});
+        values.emplace_back(s_, *comparison->right);
+        if (!facts_.is_constant(comparison->upper)) continue;
+        arm.keys.push_back({column->id, Role::upper});
+        values.emplace_back(s_, *comparison->upper);
+      }
+      if (!first && arm.inner != nullptr) first = arm;
+      if (first && arm.inner == first->inner && arm.keys == first->keys) rows.push_back(print(build::row(std::move(values))));
+    }
+    if (rows.size() > 2)
+      keep({.inner = first->inner->table->id, .keys = first->keys}, fmt::format("VALUES {}", fmt::join(rows, ", ")));
+  }
+
+  void keep(KeyQuery query, const std::string& sql) {
+    auto prepared = queries_.size() < key_queries_max ? Query::prepare(db_, sql).value_or(Query{}) : Query{};
+    if (!prepared) return;
+    query.query = std::move(prepared);
+    queries_.push_back(std::make_shared<const KeyQuery>(std::move(query)));
   }
 
   std::optional<StoredColumn> likely_key(const Block& block, const SyntaxNode& reference) {
@@ -192,16 +241,14 @@ class KeyQueryWriter {
     if (join.inner == nullptr) select.where = build::all_of(std::exchange(select.results, {build::integer(1)}));
     if (join.driver->table != nullptr) {
       const auto is_column = [](const SyntaxNode* term) { return term->unwrapped().is(NodeKind::column); };
-      if (join.inner != nullptr && std::ranges::all_of(join.terms, is_column)) return;  // KeyPredictor finds these faster
+      const bool has_bounds = std::ranges::count(join.keys, Role::equal, &SearchedKey::role) < std::ssize(join.keys);
+      if (join.inner != nullptr && !has_bounds && std::ranges::all_of(join.terms, is_column)) return;  // KeyPredictor is faster
     } else if (join.inner == nullptr || !add_from(*join.driver, select, query)) {
       return;
     }
     for (const Join& own : all)  // SQLite moves them into the subquery
       if (query.is_costly && own.inner == nullptr && own.driver == join.driver) select.where = build::all_of(listed(own, query));
-    auto prepared = Query::prepare(db_, print(build::query(std::move(select))));
-    if (!prepared) return;
-    query.query = *std::move(prepared);
-    queries_.push_back(std::make_shared<const KeyQuery>(std::move(query)));
+    keep(std::move(query), print(build::query(std::move(select))));
   }
 
   sqlite3* const db_;

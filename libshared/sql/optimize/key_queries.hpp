@@ -3,6 +3,8 @@
 //   a JOIN b ON b.k = lower(a.x)                    SELECT lower(?1)                       for each row of a
 //   a, json_each(a.x) j JOIN b ON b.k = j.value     SELECT j.value FROM json_each(?1) j    the same
 //   (SELECT ... LIMIT 9) s JOIN b ON b.k = s.x      SELECT s.x FROM (SELECT ... LIMIT 9) s
+//   a JOIN b ON b.k BETWEEN a.x AND a.x + 9         SELECT ?1, ?2 + 9                      for each row of a
+//   b WHERE (k = 1 AND n = 2) OR (k = 3 AND n = 4)  VALUES (1, 2), (3, 4)
 //   a JOIN b ... WHERE a.x LIKE '%z'                SELECT 1 WHERE ?1 LIKE '%z'            a filter
 #pragma once
 

@@ -16,7 +16,9 @@ double rows_by_best_key(const Estimator& estimator, const Relation& relation) {
     for (const KeyColumn& part : path.parts) {
       const auto share = relation.shares.find(part.column);
       if (share == relation.shares.end() && !relation.fixed.contains(part.column)) break;
-      rows *= share != relation.shares.end() ? share->second : estimator.average_share({relation.source, part.column});
+      const double of_one_value = estimator.average_share({relation.source, part.column});
+      const bool says_little = share == relation.shares.end() || (share->second > 0.99 && relation.fixed.contains(part.column));
+      rows *= says_little ? of_one_value : share->second;  // IS NOT NULL may stand beside an outer row's key
       if (relation.ranges.contains(part.column)) break;
     }
     least = std::min(least, rows);
@@ -44,7 +46,7 @@ bool has_long_read(Rewrite& rewrite, const Block& block) {
     has_scan |= rows >= long_read_rows;
     has_lookup |= rows < lookup_rows_max && !relation.optional;
   }
-  return has_scan && (!has_lookup || estimate.rows() >= long_read_rows);
+  return has_scan && (!has_lookup || (!estimate.correlated && estimate.rows() >= long_read_rows));
 }
 
 }  // namespace

@@ -134,14 +134,18 @@ PlanVariants::Variant PlanVariants::make_variant(const Connection& connection) {
     if (!changes_) apply(Mechanism::semi_joins, postpone_semi_joins);
     if (!changes_ && !statistics_.empty()) apply(Mechanism::join_keys, pass_join_keys);
     variant.reads_extremes |= apply(Mechanism::extremes, read_extremes);
+    note_ordered_windows(*tree);
     has_hints |= tree->estimator.add_hints(hints, on.has(Mechanism::limits));  // the next rules only repeat what is known by now
     if (slots_.back().joins_stage && !slot.joins_stage) loaded_rows = tree->estimator.of(tree->blocks.selects().back()).rows();
     const bool are_small = needs_statistics_ && statistics_.empty();
     if (slot.query == report_ && !are_small) variant.has_long_reads = may_have_long_reads(*tree);
+    apply(Mechanism::expressions, prove_partial_indexes);
     apply(Mechanism::expressions, name_expressions);
     apply(Mechanism::limits, bound_partial_order);
     apply(Mechanism::null_order, name_sort_keys);
     apply(Mechanism::numeric_sums, pack_numeric_sums);
+    if (!changes_) apply(Mechanism::join_indexes, pair_outer_joins);
+    if (!changes_) apply(Mechanism::join_indexes, index_subqueries);
     rewritten.push_back(tree->statement != slot.expanded ? tree->statement : nullptr);
   }
   variant.guards = constants_.take_guards();

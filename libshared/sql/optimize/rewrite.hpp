@@ -34,6 +34,8 @@ class Rewrite {
   /// The column by which `block` reads a hidden one of a table. Subqueries in between get one more result for it.
   /// nullopt: a * would show that column.
   std::optional<Subtree> expose(const Block& block, const Source& table, const std::string& hidden);
+  /// Lists the columns of each * among the block's results. False: they are not known, and the block stays as it is.
+  bool spell_out_stars(const Block& block);
   /// Keeps a statement alive whose nodes the changes have.
   void keep(StatementPtr other) { kept_.push_back(std::move(other)); }
 
@@ -49,8 +51,6 @@ class Rewrite {
   Replacements changes;
 
  private:
-  bool spell_out_stars(const Block& block);
-
   std::vector<StatementPtr> kept_;
   std::set<const Block*> spelled_out_;  // never iterated
   size_t exposed_ = 0;
@@ -86,10 +86,13 @@ Rule turn_semi_joins;
 Rule postpone_semi_joins;
 Rule pass_join_keys;
 Rule read_extremes;
+Rule prove_partial_indexes;
 Rule name_expressions;
 Rule bound_partial_order;
 Rule name_sort_keys;
 Rule pack_numeric_sums;
+Rule pair_outer_joins;
+Rule index_subqueries;
 
 /// The operands of AND, unwrapped and flattened; none for nullptr.
 inline std::vector<const SyntaxNode*> conjuncts(const SyntaxNode* condition) {
@@ -99,5 +102,8 @@ inline std::vector<const SyntaxNode*> conjuncts(const SyntaxNode* condition) {
 bool yields_text(const ParsedStatement& s, const SyntaxNode& expression);
 /// Adds the function that add_implied_conditions() calls.
 void add_prefix_function(sqlite3* db);
+
+/// Tells the estimator of each SELECT whose windows follow its order, and look only back.
+void note_ordered_windows(Rewrite& rewrite);
 
 }  // namespace ddb::sql::optimize

@@ -1,8 +1,11 @@
 // Lets an index deliver the first rows of an ORDER BY that SQLite would not pass to xBestIndex, or that it serves only in part.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
 
 #include "sql/condition/index_expressions.hpp"
+#include "sql/optimize/implication.hpp"
 #include "sql/optimize/rewrite.hpp"
 #include "sql/parse/node_search.hpp"
 #include "sql/read/read_plan.hpp"
@@ -20,18 +23,19 @@ struct KeyedTerm {
 /// The leading terms of a limited block's order that have sort keys, all in one table. None if no index begins with the first.
 std::vector<KeyedTerm> keyed_terms(Rewrite& rewrite, const Block& block) {
   const auto first = block.order.empty() ? std::nullopt : rewrite.stored.sorted_column(block, block.order.front().expression);
-  if (!first || first->optional || rewrite.facts.aggregates(block)) return {};
+  if (!first || first->optional || rewrite.facts.has_groups(*block.node)) return {};
   if (first->language == nullptr && !rewrite.estimator.limit_of(block)) return {};  // SQLite itself never passes a language on
   const Table& table = first->table();
   if (!leads_key(table, first->id, rewrite.estimator.of(block).of(first->source).fixed)) return {};
-  // A cursor computes all expressions of a row at once, and that of a partial index may fail for rows outside it.
-  const bool may_fail =
-      std::ranges::any_of(index_expressions(table), [&](const auto& one) { return !table.index(one.index)->where.empty(); });
+  // The expression of a partial index may fail for rows outside it.
+  const auto may_fail = [&](uint32_t id) {
+    return is_expression_id(id) && !table.index(index_expressions(table)[expression_id(0) - id].index)->where.empty();
+  };
   const SortKeys keys{table};
   std::vector<KeyedTerm> terms;
   for (const SortTerm& term : block.order) {
     const auto column = rewrite.stored.sorted_column(block, term.expression);
-    if (!column || column->source != first->source || (may_fail && is_expression_id(column->id))) break;
+    if (!column || column->source != first->source || may_fail(column->id)) break;
     const auto key = keys.find(column->id, term.nulls_high && may_be_null(table, column->id), column->language);
     if (!key) break;
     terms.push_back({&term, *column, *key});
@@ -61,10 +65,49 @@ bool may_aggregate(Rewrite& rewrite, const Block& block) {
     return select == nullptr || select == block.node;
   };
   for (const SyntaxNode* const call : find_nodes(block.results(), NodeKind::call))
-    if (rewrite.functions.of_node(rewrite.s, *call) == FunctionKind::aggregate &&
+    if (rewrite.functions.of_node(rewrite.s, *call) == FunctionKind::aggregate && call->child(NodeKind::window) == nullptr &&
         std::ranges::any_of(find_nodes(*call, NodeKind::column), may_be_own))
       return true;
   return false;
+}
+
+/// True if the function looks at no row behind the peers of the current one.
+bool looks_only_back(Rewrite& rewrite, const SyntaxNode& call, const SyntaxNode& window) {
+  const ParsedStatement& s = rewrite.s;
+  const std::string name = to_lower(s.name(call.token));
+  if (name == "row_number" || name == "rank" || name == "dense_rank") return true;
+  if (name == "lag")
+    return &call[1] == &window || (rewrite.facts.is_constant(&call[1], FunctionKind::deterministic) &&
+                                   rewrite.constants.truth(fmt::format("({}) + 0 >= 0", rewrite.text(&call[1]))) == true);
+  const bool reads_frame = name == "first_value" || name == "last_value" || name == "nth_value" ||
+                           rewrite.functions.of_call(s, call.token) == FunctionKind::aggregate;
+  if (!reads_frame || name == "lead" || name == "ntile" || name == "percent_rank" || name == "cume_dist") return false;
+  const size_t order_end = window.child(NodeKind::order_by)->span.last;
+  const size_t end = window.span.last - (window.span.last > order_end && s.symbol(window.span.last - 1, ")") ? 1 : 0);
+  return end == order_end || s.is(end - 1, "PRECEDING") || (s.is(end - 1, "ROW") && !s.is(end - 3, "EXCLUDE"));
+}
+
+/// True if no window of the block gives another value when the rows behind some value of its first sort term are left out.
+bool windows_follow_order(Rewrite& rewrite, const Block& block, const KeyedTerm& first) {
+  const auto follows = [&](const SyntaxNode* window) {
+    const SyntaxNode* const order = window->child(NodeKind::order_by);
+    if (order == nullptr || window->child(NodeKind::name) != nullptr || !window->parent->is(NodeKind::call)) return false;
+    const SyntaxNode& term = (*order)[0];
+    const bool descending = is_descending(rewrite.s, term), nulls_high = has_nulls_last(rewrite.s, term) != descending;
+    return rewrite.stored.ordered_column(block, &term[0]) == first.column && descending == first.term->descending &&
+           nulls_high == first.term->nulls_high && looks_only_back(rewrite, *window->parent, *window);
+  };
+  return block.node->child(NodeKind::window) == nullptr &&
+         std::ranges::all_of(block.later_clauses(), [&](const SyntaxNode* clause) {
+           return std::ranges::all_of(find_nodes(*clause, NodeKind::window, false), follows);
+         });
+}
+
+/// A partial index counts if the block's WHERE implies its hidden conditions.
+bool has_all_rows(Rewrite& rewrite, const Block& block, const Source& source, const KeyPath& path) {
+  if (path.where.empty()) return true;
+  return is_expression_id(path.where.back().column) &&
+         implies_index(rewrite, block, conjuncts(block.where), source, *source.table->index(path.index));
 }
 
 /// The first rows are read twice, with all that tie with the last one. That must cost less than reading every match once.
@@ -83,14 +126,28 @@ bool bound_pays(Rewrite& rewrite, const Block& block, const StoredColumn& column
 
 }  // namespace
 
+void note_ordered_windows(Rewrite& rewrite) {
+  for (const Block& block : rewrite.blocks.selects()) {
+    if (block.order.empty() || block.limit == nullptr || block.distinct || !rewrite.facts.has_windows(*block.node)) continue;
+    const auto terms = keyed_terms(rewrite, block);
+    if (!terms.empty() && windows_follow_order(rewrite, block, terms.front())) rewrite.estimator.let_limit_pass_windows(block);
+  }
+}
+
 void bound_partial_order(Rewrite& rewrite, const Block& block) {
-  if (block.order.size() < 2 || block.limit == nullptr || block.distinct) return;
+  if (block.order.empty() || block.limit == nullptr || block.distinct) return;
+  const bool has_windows = rewrite.facts.has_windows(*block.node);
+  if (block.order.size() < 2 && !has_windows) return;
   const auto terms = keyed_terms(rewrite, block);
-  if (terms.empty()) return;
+  if (terms.empty() || (has_windows && !windows_follow_order(rewrite, block, terms.front()))) return;
   const auto& [term, column, key] = terms.front();
   const std::set<uint32_t>& fixed = rewrite.estimator.of(block).of(column.source).fixed;
-  const auto serves = [&](const KeyPath& path) { return path.where.empty() && gives_order(path, terms, fixed); };
-  if (terms.size() == block.order.size() && std::ranges::any_of(key_paths(column.table()), serves)) return;
+  const auto serves = [&](const KeyPath& path) {
+    return gives_order(path, terms, fixed) && has_all_rows(rewrite, block, *column.source, path);
+  };
+  // SQLite computes windows in the order of a plain index as their rows come, but it cannot be given sort keys for them.
+  const bool is_passed = !has_windows || (!term->nulls_high && column.declared() != nullptr && block.order.size() == 1);
+  if (is_passed && terms.size() == block.order.size() && std::ranges::any_of(key_paths(column.table()), serves)) return;
   if (!bound_pays(rewrite, block, column) || may_aggregate(rewrite, block)) return;
   if (!rewrite.facts.is_repeatable(block.rows()) || rewrite.facts.uses_aliases(block)) return;
   const auto name = rewrite.expose(block, *column.source, unquote(key.name()));
@@ -112,7 +169,7 @@ void name_sort_keys(Rewrite& rewrite, const Block& block) {
     const auto column = rewrite.stored.sorted_column(block, term.expression);
     return !column || (!term.nulls_high && !is_expression_id(column->id) && column->language == nullptr);
   };
-  if (std::ranges::all_of(block.order, is_passed)) return;
+  if (std::ranges::all_of(block.order, is_passed) || rewrite.facts.has_windows(*block.node)) return;
   const auto terms = keyed_terms(rewrite, block);
   if (terms.size() < block.order.size()) return;
   for (const auto& [term, column, key] : terms) {

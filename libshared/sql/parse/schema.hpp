@@ -160,8 +160,9 @@ enum class IndexState : uint8_t {
   public_ = 3,
 };
 
-/// text: the index that a full-text table has by itself; primary_key: see Table::key_index() and has_key_beside_rowid(). No statement can name these.
-enum class IndexOrigin : uint8_t { create = 1, unique = 2, primary_key = 3, text = 4 };
+/// text: the index that a full-text table has by itself; primary_key: see Table::key_index() and has_key_beside_rowid();
+/// partitions: see schema/partition_index.hpp. No statement can name these.
+enum class IndexOrigin : uint8_t { create = 1, unique = 2, primary_key = 3, text = 4, partitions = 5 };
 
 /// What a token index cuts its values into (row/token_entries.hpp). Numbers are stored: never reuse.
 enum class Tokens : uint8_t {
@@ -172,10 +173,12 @@ enum class Tokens : uint8_t {
   json = 4,         // the values and keys of jsonb (row/container_tokens.hpp)
   json_values = 5,  // its values alone
   elements = 6,     // of an array
+  networks = 7,     // the cell of an inet or a cidr (row/cell_tokens.hpp)
+  ranges = 8,       // the cells that cover a range
+  word_trigrams = 9,  // as trigrams, and also pg_trgm's, for similarity
 };
 
-/// A secondary index. Where no query could read it, for xBestIndex shows too little to prove that its WHERE applies, it holds
-/// entries only if it is unique.
+/// A secondary index. One that its program could not read (condition/partial_index.hpp) holds entries only if it is unique.
 struct Index {
   uint64_t id = 0;
   std::string name;               // sqlite_autoindex_T_N for constraints

@@ -116,22 +116,19 @@ Result<ValueView> CurrentRow::key_column(const CursorPage& page, uint32_t id) {
 /// Where SQLite does not take xBestIndex's word for the condition.
 Result<ValueView> CurrentRow::index_expression(const CursorPage& page, size_t number) {
   ReadTable& read_table = page.read_table();
-  if (expressions_.empty()) {
-    if (read_table.expressions == nullptr) {
-      std::vector<std::string> texts;
-      for (auto& one : index_expressions(page.table())) texts.push_back(std::move(one.text));
-      auto opened = RowExpressions::open(page.table(), std::move(texts));
-      if (!opened) return std::unexpected(opened.error());
-      read_table.expressions = *std::move(opened);
-    }
-    const auto row = read_table.decoder.decode(page.row_key_at(page.position()), row_value(page));
-    if (!row) return std::unexpected(row.error());
-    const auto values = views(*row);
-    auto computed = read_table.expressions->evaluate(RowView{row->rowid, values});
-    if (!computed) return std::unexpected(computed.error());
-    expressions_ = *std::move(computed);
+  if (const auto known = expressions_.find(number); known != expressions_.end()) return to_view(known->second);
+  std::unique_ptr<RowExpressions>& expression = read_table.expressions[number];  // alone, because another may fail for this row
+  if (expression == nullptr) {
+    auto opened = RowExpressions::open(page.table(), {index_expressions(page.table())[number].text});
+    if (!opened) return std::unexpected(opened.error());
+    expression = *std::move(opened);
   }
-  return to_view(expressions_[number]);
+  const auto row = read_table.decoder.decode(page.row_key_at(page.position()), row_value(page));
+  if (!row) return std::unexpected(row.error());
+  const auto values = views(*row);
+  auto computed = expression->evaluate(RowView{row->rowid, values});
+  if (!computed) return std::unexpected(computed.error());
+  return to_view(expressions_[number] = std::move(computed->front()));
 }
 
 /// A generated column that the row is older than.

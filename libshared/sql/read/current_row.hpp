@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -45,7 +46,7 @@ class CurrentRow {
   std::optional<Bytes> whole_;  // read after all, where the page has some columns
   codec::RowReader whole_row_;
   std::optional<EntryReader> entry_;
-  std::vector<Value> expressions_;  // of indexes, if one is asked for
+  std::map<size_t, Value> expressions_;  // of indexes, by their numbers, as far as they were asked for
   std::vector<Value> computed_;
   Bytes scratch_;
 };

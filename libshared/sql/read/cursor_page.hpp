@@ -52,6 +52,8 @@ class CursorPage {
   size_t size() const { return std::min(end_, page_->size()); }
   bool at_end() const { return position_ >= size(); }
   /// How many rows the look-up had in earlier pages.
+  /// The look-up has some, before or at the position.
+  bool has_rows() const { return begin_ < size(); }
   size_t passed() const { return passed_; }
 
   // Where rows are: in a page just read, or in the statement's cache.

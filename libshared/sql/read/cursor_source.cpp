@@ -43,7 +43,8 @@ bool CursorSource::tell(const std::vector<KeyPiece>& pieces, bool totals) const 
 
 void CursorSource::spent_since(uint64_t requests, size_t rows) const {
   context_.cache_resources.work += rows;
-  if (TableCache* const cache = this->cache()) cache->spent(reader().requests() - requests, rows);
+  const uint64_t weight = context_.is_repeated ? 2 : 1;  // no batch will ever spare the next calls their requests
+  if (TableCache* const cache = this->cache()) cache->spent(weight * (reader().requests() - requests), rows);
 }
 
 }  // namespace ddb::sql

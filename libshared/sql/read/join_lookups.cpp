@@ -60,18 +60,15 @@ OuterRows JoinLookups::rows_in_memory() {
   std::vector<uint32_t> ids = source_.plan().columns.value_or(std::vector<uint32_t>{});
   if (!source_.plan().columns) std::ranges::transform(table.columns, std::back_inserter(ids), &Column::id);
   if (table.has_rowid() && table.rowid_alias == 0) ids.push_back(rowid_column);
-  return {loop().id,
-          std::move(ids),
-          page_.position(),
-          page_.rows().size(),
-          [this](size_t row, const auto& columns) { return page_.peek(row, columns); },
+  return {loop().id,     std::move(ids),      std::min(page_.position(), page_.size() - 1),
+          page_.begin(), page_.rows().size(), [this](size_t row, const auto& columns) { return page_.peek(row, columns); },
           table.id};
 }
 
 std::vector<OuterRows> JoinLookups::outer_rows() {
   std::vector<OuterRows> all;
   for (JoinLookups* other : source_.context().cursors)
-    if (other != this && !other->page_.at_end()) all.push_back(other->rows_in_memory());
+    if (other != this && other->page_.has_rows()) all.push_back(other->rows_in_memory());
   return all;
 }
 
@@ -135,7 +132,7 @@ Result<bool> JoinLookups::read_batched() {
   const bool spares_lock = context.is_optimistic && source_.index() != nullptr && context.locks == env::LockMode::none;
   auto slice = loop().batcher.read(
       source_.reader(), {scan_.pieces(), scan_.page_rows(), scan_.select(), source_.for_update() && !spares_lock, outer,
-                         key_queries, context.cache_resources.work});
+                         key_queries, context.cache_resources.work, arguments_, context.columns_meet()});
   if (context.error && !had_error) return std::unexpected(*context.error);  // a key query has failed to read
   if (!slice) return std::unexpected(slice.error());
   source_.spent_since(before, loop_->batcher.take_fetched());

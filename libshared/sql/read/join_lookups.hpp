@@ -5,6 +5,7 @@
 #include <sqlite3.h>
 
 #include <memory>
+#include <span>
 #include <vector>
 
 #include "base/result.hpp"
@@ -26,6 +27,8 @@ class JoinLookups {
     if (!source_.has_plan(plan)) loop_.reset();
     if (loop_) loop_->batcher.begin_lookup();
   }
+  /// Those of xFilter, while it runs.
+  void use_arguments(std::span<sqlite3_value*> arguments) { arguments_ = arguments; }
   /// Tells the loop how many rows were read. Only if has_loop().
   void end_lookup();
   bool has_loop() const { return loop_ != nullptr; }
@@ -62,7 +65,8 @@ class JoinLookups {
   PieceScan& scan_;
   RepeatedLookup& repeated_;
   std::shared_ptr<JoinLoop> loop_;  // of the source's plan; null until it is needed
-  KeyPiece looked_up_;              // in a window; kept for its memory
+  std::span<sqlite3_value*> arguments_;
+  KeyPiece looked_up_;  // in a window; kept for its memory
 };
 
 }  // namespace ddb::sql

@@ -12,7 +12,8 @@ constexpr size_t predicting_rows_max = 16384;  // of one cursor, for one predict
 constexpr size_t enough_predicting_rows = 256;
 constexpr size_t kept_results_max = 32768;
 constexpr size_t kept_result_bytes_max = 128;  // of one value
-constexpr int unexplained_lookups_max = 64;    // a recursive query may begin with so many rows
+constexpr size_t rewound_rows_max = 64;
+constexpr int unexplained_lookups_max = 64;  // a recursive query may begin with so many rows
 
 /// What has to be added to the value to make this part; nullopt: they are not both integers, or too far apart.
 std::optional<int64_t> offset_to(BytesView part, const KeyColumn& column, const Value& value) {
@@ -88,6 +89,19 @@ std::optional<OuterRows> KeyPredictor::earlier_results(const Pattern& pattern) {
   return OuterRows{.columns = result_columns_, .size = results_.size(), .peek = peek};
 }
 
+/// A subquery that collects its rows has passed them all before the next loop takes the first. The position then goes back to
+/// the row that has the key.
+void KeyPredictor::rewind(OuterRows& rows, const Pattern& pattern) const {
+  BytesView first = pattern.parts.front();
+  if (!plan_.fixed(0)) return;
+  const auto value = codec::take_key_part(first, plan_.path.parts.front().order());
+  for (size_t back = 0; value && back <= std::min(rows.position - rows.first, rewound_rows_max); ++back) {
+    if (!std::ranges::contains(rows.peek(rows.position - back, rows.columns), std::optional<Value>{*value})) continue;
+    rows.position -= back;
+    return;
+  }
+}
+
 /// Those without an offset first.
 std::vector<KeyPredictor::Source> KeyPredictor::sources_of(size_t part, const Bytes& value,
                                                            const std::vector<OuterRows>& outer) const {
@@ -105,6 +119,17 @@ std::vector<KeyPredictor::Source> KeyPredictor::sources_of(size_t part, const By
   }
   std::ranges::stable_partition(sources, [](const Source& source) { return source.offset == 0; });
   return sources;
+}
+
+/// True if a current row has a value of the look-up, as it is or by an offset that has explained an earlier one.
+bool KeyPredictor::has_current_source(const Pattern& pattern, const std::vector<OuterRows>& outer) const {
+  for (size_t part = 0; part < pattern.parts.size(); ++part) {
+    const auto explains = [&](const Source& source) {
+      return source.offset == 0 || (part < parts_.size() && std::ranges::contains(parts_[part].sources, source));
+    };
+    if (plan_.fixed(part) && std::ranges::any_of(sources_of(part, pattern.parts[part], outer), explains)) return true;
+  }
+  return false;
 }
 
 void KeyPredictor::learn(const Pattern& pattern, const std::vector<OuterRows>& outer) {
@@ -142,6 +167,8 @@ size_t KeyPredictor::predict(std::span<const KeyPiece> pieces, std::vector<Outer
   for (const KeyPiece& piece : pieces)
     if (auto pattern = pattern_of(piece)) patterns.push_back(*std::move(pattern));
   if (patterns.empty()) return 0;
+  if (!has_current_source(patterns.front(), outer))
+    for (OuterRows& rows : outer) rewind(rows, patterns.front());
   if (auto results = may_recurse_ ? earlier_results(patterns.front()) : std::nullopt)
     outer.insert(outer.begin(), *std::move(results));
   learn(patterns.front(), outer);

@@ -62,6 +62,8 @@ class KeyPredictor {
   std::optional<Pattern> pattern_of(const KeyPiece& piece) const;
   std::optional<OuterRows> earlier_results(const Pattern& pattern);
   std::vector<Source> sources_of(size_t part, const Bytes& value, const std::vector<OuterRows>& outer) const;
+  bool has_current_source(const Pattern& pattern, const std::vector<OuterRows>& outer) const;
+  void rewind(OuterRows& rows, const Pattern& pattern) const;
   void learn(const Pattern& pattern, const std::vector<OuterRows>& outer);
   const Source* source_in(const Part& part, uint64_t loop) const;
   int score(uint64_t loop) const;

@@ -11,13 +11,21 @@
 
 namespace ddb::sql {
 
+/// A column of the searched table, and what a key query's result is to it.
+struct SearchedKey {
+  enum class Role : uint8_t { equal, lower, upper };
+  uint32_t column = 0;
+  Role role = Role::equal;
+  bool operator==(const SearchedKey&) const = default;
+};
+
 /// It has no effects, and its rows are only guesses (R7).
 struct KeyQuery {
-  uint64_t inner = 0;                 // the table that is searched; zero: a filter, which has a row if its input will be joined
-  std::vector<uint32_t> keys = {};    // the columns of `inner` that equal its results
-  uint64_t outer = 0;                 // it runs for each row of this table; zero: it runs once
-  std::vector<uint32_t> inputs = {};  // the columns of `outer` that are its parameters
-  bool is_costly = false;             // it repeats a subquery that may read tables
+  uint64_t inner = 0;                  // the table that is searched; zero: a filter, which has a row if its input will be joined
+  std::vector<SearchedKey> keys = {};  // one for each of its results
+  uint64_t outer = 0;                  // it runs for each row of this table; zero: it runs once
+  std::vector<uint32_t> inputs = {};   // the columns of `outer` that are its parameters
+  bool is_costly = false;              // it repeats a subquery that may read tables
   Query query = {};
 };
 

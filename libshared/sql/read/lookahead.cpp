@@ -3,6 +3,7 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <array>
 
 #include "sql/read/row_selection.hpp"
 #include "sql/row/rows.hpp"
@@ -28,6 +29,19 @@ bool reproduces(const Lookahead::Parts& guess, const Lookahead::Parts& current) 
   return std::ranges::equal(guess, current, [](const Bytes& one, const Bytes& other) { return one.empty() || one == other; });
 }
 
+/// The place of a key among the query's results; -1: it is none of them.
+int result_for(const KeyQuery& query, SearchedKey key) {
+  const auto found = std::ranges::find(query.keys, key);
+  return found == query.keys.end() ? -1 : static_cast<int>(found - query.keys.begin());
+}
+
+Lookahead::Parts ends_of_pieces(std::span<const KeyPiece> pieces) {
+  Lookahead::Parts ends;
+  for (const KeyPiece& piece : pieces) ends.append_range(std::array{piece.start, piece.span().end});
+  std::ranges::sort(ends);  // pieces are disjoint, so each start stays before its end
+  return ends;
+}
+
 }  // namespace
 
 bool OuterRows::passes(size_t row) const {
@@ -41,13 +55,29 @@ Lookahead::Lookahead(const Table& table, const ReadPlan& plan, const KeyQueries:
   for (const auto& source : queries) {
     if (source->inner == 0) filters_.push_back(source);
     if (source->inner != table.id) continue;
+    add_bounds(source);
     std::vector<int> results;
-    for (size_t part = 0; part < plan.equal.size(); ++part) {
-      const auto key = std::ranges::find(source->keys, plan.path.parts[part].column);
-      results.push_back(plan.fixed(part) && key != source->keys.end() ? static_cast<int>(key - source->keys.begin()) : -1);
-    }
+    for (size_t part = 0; part < plan.equal.size(); ++part)
+      results.push_back(plan.fixed(part) ? result_for(*source, {plan.path.parts[part].column}) : -1);
     if (!results.empty() && std::ranges::max(results) >= 0) candidates_.push_back({source, std::move(results)});
   }
+}
+
+void Lookahead::add_bounds(const std::shared_ptr<const KeyQuery>& source) {
+  using enum SearchedKey::Role;
+  Candidate candidate{source, {}};
+  const auto take = [&](const KeyTerm& term, size_t part, SearchedKey::Role role) {
+    const int result = term.argument < 0 ? -1 : result_for(*source, {plan_.path.parts[part].column, role});
+    if (result < 0) return;
+    candidate.results.resize(std::max(candidate.results.size(), static_cast<size_t>(term.argument) + 1), -1);
+    candidate.results[static_cast<size_t>(term.argument)] = result;
+    candidate.has_bounds |= role != equal;
+  };
+  for (size_t part = 0; part < plan_.equal.size(); ++part)
+    if (plan_.fixed(part)) take(plan_.equal[part], part, equal);
+  if (plan_.lower && plan_.lower->op != KeyTerm::Op::not_null) take(*plan_.lower, plan_.equal.size(), lower);
+  if (plan_.upper) take(*plan_.upper, plan_.equal.size(), upper);
+  if (candidate.has_bounds) candidates_.push_back(std::move(candidate));
 }
 
 void Lookahead::add_filters(std::span<OuterRows> outer) const {
@@ -61,9 +91,26 @@ void Lookahead::add_filters(std::span<OuterRows> outer) const {
 }
 
 size_t Lookahead::predict(const Parts& current, std::span<const OuterRows> outer, const Sink& sink) {
+  return predict_by(false, current, outer, sink);
+}
+
+size_t Lookahead::predict_spans(const RangeContext& ranges, std::span<sqlite3_value*> arguments, std::span<const KeyPiece> pieces,
+                                std::span<const OuterRows> outer, const std::function<bool(env::KeySpan)>& sink) {
+  ranges_ = &ranges, arguments_ = arguments;
+  return predict_by(true, ends_of_pieces(pieces), outer, [&](const Parts& ends) {
+    for (size_t i = 0; i < ends.size(); i += 2)
+      if (ends[i].size() <= env::user_key_bytes_max && ends[i + 1].size() <= env::user_key_bytes_max &&
+          !sink({ends[i], ends[i + 1]}))
+        return false;
+    return true;
+  });
+}
+
+size_t Lookahead::predict_by(bool has_bounds, const Parts& current, std::span<const OuterRows> outer, const Sink& sink) {
   size_t examined = 0;
   for (Candidate& candidate : candidates_) {
     const KeyQuery& source = *candidate.source;
+    if (candidate.has_bounds != has_bounds) continue;
     if (sqlite3_stmt_busy(source.query.get()) != 0) continue;  // this loop is one of its own
     if (source.outer == 0 && (allows_costly_ || !source.is_costly)) examined = predict_from_list(candidate, current, sink);
     for (const OuterRows& rows : outer)
@@ -74,8 +121,18 @@ size_t Lookahead::predict(const Parts& current, std::span<const OuterRows> outer
   return examined;
 }
 
+/// What the look-up will read if the query's row gives its arguments. Nullopt: nothing.
+std::optional<Lookahead::Parts> Lookahead::spans_of_row(const Candidate& candidate) const {
+  std::vector arguments(arguments_.begin(), arguments_.end());
+  for (size_t i = 0; i < candidate.results.size(); ++i)
+    if (candidate.results[i] >= 0) arguments.at(i) = sqlite3_column_value(candidate.source->query.get(), candidate.results[i]);
+  const auto pieces = key_pieces(*ranges_, arguments.data()).pieces;
+  return pieces.empty() ? std::nullopt : std::optional{ends_of_pieces(pieces)};
+}
+
 /// Nullopt: a value is NULL.
 std::optional<Lookahead::Parts> Lookahead::parts_of_row(const Candidate& candidate) const {
+  if (candidate.has_bounds) return spans_of_row(candidate);
   Parts parts(candidate.results.size());
   for (size_t part = 0; part < parts.size(); ++part) {
     if (candidate.results[part] < 0) continue;

@@ -5,6 +5,7 @@
 #include <unordered_set>
 
 #include "sql/read/row_selection.hpp"
+#include "sql/read/table_cache.hpp"
 
 namespace ddb::sql {
 
@@ -132,23 +133,34 @@ void LookupBatcher::add_list(const Lookup& lookup, env::BatchRequest& request) {
   }
 }
 
-/// Null: the predictor does well enough alone. A subquery is only repeated when single look-ups have cost as much.
-Lookahead* LookupBatcher::lookahead(const Lookup& lookup) {
+/// The predictor may do well enough alone. A subquery is only repeated when single look-ups have cost as much.
+void LookupBatcher::consider_lookahead(const Lookup& lookup) {
   if (std::exchange(last_predicted_, lookups_) + 1 == lookups_) ++unpredicted_;
   const bool does_badly = unpredicted_ >= unpredicted_min || guessed_ >= 2 * hits_ + wasted_guesses_min;
-  if (!lookahead_ && does_badly) {
-    lookahead_.emplace(table_, plan_, lookup.key_queries());
-    budget_ = std::max(budget_, first_budget);
+  if (!lookahead_ && does_badly) start_lookahead(lookup);
+  if (lookahead_ && unpredicted_ >= unpredicted_min + lookup.work / rows_per_round_trip) lookahead_->allow_costly();
+}
+
+void LookupBatcher::start_lookahead(const Lookup& lookup) {
+  lookahead_.emplace(table_, plan_, lookup.key_queries());
+  budget_ = std::max(budget_, first_budget);
+}
+
+/// Returns how many rows it has looked at.
+size_t LookupBatcher::predict(const Lookup& lookup, std::vector<OuterRows> outer, const KeyPredictor::Sink& sink) {
+  if (lookahead_ && (plan_.lower || plan_.upper) && !lookup.arguments.empty()) {
+    const RangeContext ranges{table_, plan_, path_prefix(table_, plan_.path), lookup.columns_meet};
+    lookahead_->add_filters(outer);
+    const size_t examined = lookahead_->predict_spans(ranges, lookup.arguments, lookup.pieces, outer, sink);
+    if (has_bounds_ahead_ = examined > 0; has_bounds_ahead_) return examined;
   }
-  if (!lookahead_) return nullptr;
-  if (unpredicted_ >= unpredicted_min + lookup.work / rows_per_round_trip) lookahead_->allow_costly();
-  return &*lookahead_;
+  return predictor_.predict(lookup.pieces, std::move(outer), lookahead_ ? &*lookahead_ : nullptr, sink);
 }
 
 /// False: it has added none.
 bool LookupBatcher::add_guesses(const Lookup& lookup, env::BatchRequest& request) {
   if (std::exchange(has_predicted_, true) || lookup.pieces.size() > predicted_pieces_max) return false;
-  Lookahead* const ahead = lookahead(lookup);
+  consider_lookahead(lookup);
   if (budget_ <= 0) return false;
   const size_t affordable = std::min(static_cast<size_t>(budget_), batched_rows_max) / rows_per_span_;
   const size_t wanted = std::min(guesses_max_, affordable);
@@ -158,12 +170,17 @@ bool LookupBatcher::add_guesses(const Lookup& lookup, env::BatchRequest& request
   std::unordered_set<Bytes> starts{request.spans.front().start};
   size_t added = 0;
   size_t bytes = 0;
-  const size_t examined = predictor_.predict(lookup.pieces, std::move(outer), ahead, [&](env::KeySpan span) {
+  const KeyPredictor::Sink add = [&](env::KeySpan span) {
     if (cache_.holds(span, rows_max_) || !starts.insert(span.start).second) return true;
     bytes += span.start.size();
     request.spans.push_back(std::move(span));
     return ++added < wanted && bytes < batched_key_bytes_max;
-  });
+  };
+  size_t examined = predict(lookup, std::move(outer), add);
+  if (!lookahead_ && lookups_ > 1 && !predictor_.has_source()) {  // no cursor has these keys, so further guesses would fail too
+    start_lookahead(lookup);
+    examined += predict(lookup, lookup.outer(), add);
+  }
   budget_ -= static_cast<int64_t>(examined / predictions_per_row);
   guesses_max_ = std::clamp(batch_growth * added, guesses_max_, batched_spans_max);
   return added > 0;
@@ -171,7 +188,7 @@ bool LookupBatcher::add_guesses(const Lookup& lookup, env::BatchRequest& request
 
 /// Extends the request to the end of the path, if the keys have been rising. False: it has not.
 bool LookupBatcher::read_on(const Lookup& lookup, env::BatchRequest& request) {
-  if (predictor_.has_source() || lookup.pieces.size() > 1 || plan_.reverse || lookup.locks_row) return false;
+  if (predictor_.has_source() || has_bounds_ahead_ || lookup.pieces.size() > 1 || plan_.reverse || lookup.locks_row) return false;
   env::KeySpan& span = request.spans.front();
   rising_ = span.start > last_miss_ ? rising_ + 1 : 1;
   last_miss_ = span.start;

@@ -27,7 +27,9 @@ class LookupBatcher {
     bool locks_row = false;            // an ordinary read of a single row would lock it
     std::function<std::vector<OuterRows>()> outer;
     std::function<KeyQueries::List()> key_queries;
-    uint64_t work = 0;  // as in CacheResources
+    uint64_t work = 0;                         // as in CacheResources
+    std::span<sqlite3_value*> arguments = {};  // of xFilter; empty once that has returned
+    bool columns_meet = false;                 // as in ReadContext
   };
 
   /// Both must outlive it.
@@ -51,7 +53,9 @@ class LookupBatcher {
  private:
   uint32_t page_rows(const Lookup& lookup) const;
   void add_list(const Lookup& lookup, env::BatchRequest& request);
-  Lookahead* lookahead(const Lookup& lookup);
+  void consider_lookahead(const Lookup& lookup);
+  void start_lookahead(const Lookup& lookup);
+  size_t predict(const Lookup& lookup, std::vector<OuterRows> outer, const KeyPredictor::Sink& sink);
   bool add_guesses(const Lookup& lookup, env::BatchRequest& request);
   bool read_on(const Lookup& lookup, env::BatchRequest& request);
   void add_selection(const Lookup& lookup, env::BatchRequest& request);
@@ -67,10 +71,11 @@ class LookupBatcher {
   size_t fetched_ = 0;
 
   uint64_t lookups_ = 0;
-  bool has_predicted_ = false;  // in the current look-up
-  size_t deepest_ = 0;          // the most rows that SQLite has taken from a look-up
-  bool stops_early_ = false;    // it has left some, as for EXISTS or LIMIT
-  uint32_t rows_max_ = 0;       // for each span
+  bool has_bounds_ahead_ = false;  // a key query has given the last guesses with their bounds
+  bool has_predicted_ = false;     // in the current look-up
+  size_t deepest_ = 0;             // the most rows that SQLite has taken from a look-up
+  bool stops_early_ = false;       // it has left some, as for EXISTS or LIMIT
+  uint32_t rows_max_ = 0;          // for each span
 
   int64_t budget_;               // in rows
   size_t guesses_max_;           // of the next batch

@@ -39,7 +39,7 @@ struct ReadTable {
   std::vector<KeyPath> paths;
   std::vector<Value> missing;  // by position: what rows older than the column have there
   std::vector<std::unique_ptr<const ReadPlan>> plans;
-  std::unique_ptr<RowExpressions> expressions;  // of indexes, once one had to be computed
+  std::map<size_t, std::unique_ptr<RowExpressions>> expressions;  // of indexes by their numbers, once they had to be computed
   RowDecoder decoder;
   StoredColumns stored;
   std::unique_ptr<Tokenizer> trigrams;  // once a pattern had to be cut
@@ -58,6 +58,14 @@ struct JoinLoop {
   LookupBatcher batcher;
   JoinWindow window;
   Bytes prefix;  // of the path's keys, once the window is open
+};
+
+/// The tables that a query's calls of stable functions have loaded so far. These calls all read its snapshot (RT1).
+struct LoadsOfCalls {
+  std::shared_ptr<const Schema> schema{};  // that has these tables
+  std::map<const Table*, TableCache> caches{};
+  size_t bytes = 0;
+  uint64_t statements = 0;  // that the calls have run
 };
 
 /// Caches live as long as the statement: a correlated sub-query opens its cursor anew for every outer row.
@@ -87,6 +95,8 @@ struct ReadContext {
   bool reopens = false;                       // the statement has closed some, and goes on: a recursive one does at every step
   std::map<const Table*, TableCache> caches;  // by table, which the other side of a migration has once more
   std::map<const ReadPlan*, TableCache> subsets;  // of tables that a few outer rows search without an index
+  LoadsOfCalls loads_of_calls;
+  bool is_repeated = false;  // it is one of many statements that share their caller's loads_of_calls
   CacheResources cache_resources;
   KeyQueries key_queries;
   std::multimap<const ReadPlan*, std::shared_ptr<JoinLoop>> loops;
@@ -103,7 +113,7 @@ struct ReadContext {
   bool learns(bool again) const { return again || reopens || cursors.size() > 1; }
   /// nullptr: it learns nothing.
   TableCache* cache(const Table& table, bool again) {
-    if (!learns(again)) return nullptr;
+    if (!learns(again) && !is_repeated) return nullptr;
     cache_resources.in_memory = mechanisms.has(Mechanism::cache_in_memory);
     return &caches.try_emplace(&table, table, cache_resources).first->second;
   }
@@ -127,6 +137,7 @@ struct ReadContext {
     operands_read = 0;
     caches.clear();
     subsets.clear();
+    loads_of_calls = {};
     key_queries.forget();
     cache_resources.bytes = cache_resources.work = 0;
     lookups.forget();

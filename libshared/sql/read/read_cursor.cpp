@@ -42,7 +42,9 @@ Result<void> ReadCursor::filter(const ReadPlan& plan, std::span<sqlite3_value*> 
     return {};
   }
   page_.renew();
+  join_.use_arguments(arguments);
   auto done = find(plan, arguments.data());
+  join_.use_arguments({});
   if (!done) repeated_.give_up();
   return done;
 }

@@ -553,8 +553,11 @@ std::vector<KeyPath> key_paths(const Table& table) {
     auto where = readable_where(table, index);
     if (index.state != IndexState::public_ || !index.has_entries() || !where) continue;
     KeyPath path{.kind = KeyPath::Kind::index, .index = index.id, .parts = index.columns, .unique = index.unique, .where = *std::move(where)};
-    for (size_t n = 0; n < expressions.size(); ++n)
-      if (expressions[n].index == index.id) path.parts[expressions[n].part].column = expression_id(n);
+    for (size_t n = 0; n < expressions.size(); ++n) {
+      if (expressions[n].index != index.id) continue;
+      const size_t part = expressions[n].part;
+      (part == IndexExpression::condition ? path.where.back().column : path.parts[part].column) = expression_id(n);
+    }
     // Every key of an index that is not unique goes on with the row's key.
     if (!index.unique) path.parts.insert(path.parts.end(), table.key_columns().begin(), table.key_columns().end());
     paths.push_back(std::move(path));

@@ -352,6 +352,7 @@ void ReadTables::end_statement() {
 
 struct ReadTables::Suspended::State {
   ReadContext kept;
+  bool lends_loads = false;
 
   void exchange(ReadContext& context) {
     const auto swap = [&](auto... members) { (std::swap(kept.*members, context.*members), ...); };
@@ -359,21 +360,37 @@ struct ReadTables::Suspended::State {
     swap(&C::error, &C::hints, &C::one_query, &C::forms, &C::other_values, &C::changes, &C::change_mode, &C::locks,
          &C::locks_several);
     swap(&C::snapshot, &C::totals, &C::first, &C::cursors, &C::reopens, &C::caches, &C::subsets, &C::loops, &C::lookups);
+    swap(&C::loads_of_calls, &C::is_repeated);
     if (kept.forms.unsafe != context.forms.unsafe) turn_off(context.db, context.forms.unsafe);
     std::swap(kept.cache_resources.bytes, context.cache_resources.bytes);
     std::swap(kept.cache_resources.work, context.cache_resources.work);
   }
 };
 
-ReadTables::Suspended::Suspended(ReadTables& tables) : tables_{tables}, state_{std::make_unique<State>()} {
-  state_->exchange(tables.impl_->context);
+ReadTables::Suspended::Suspended(ReadTables& tables, bool shares_loads) : tables_{tables}, state_{std::make_unique<State>()} {
+  constexpr uint64_t unshared_statements = 8;  // a few calls are not worth any bookkeeping
+  ReadContext& context = tables.impl_->context;
+  state_->exchange(context);
+  if (!shares_loads || !context.mechanisms.has(Mechanism::shared_loads)) return;
+  LoadsOfCalls& loads = state_->kept.loads_of_calls;
+  if (loads.schema != context.schema) loads = {.schema = context.schema};
+  if (++loads.statements <= unshared_statements) return;
+  state_->lends_loads = context.is_repeated = true;
+  context.caches.swap(loads.caches);
+  context.cache_resources.bytes = loads.bytes;
 }
 
 ReadTables::Suspended::~Suspended() {
   ReadContext& context = tables_.impl_->context;
+  if (state_->lends_loads) {
+    state_->kept.loads_of_calls.caches.swap(context.caches);
+    state_->kept.loads_of_calls.bytes = context.cache_resources.bytes;
+  }
   if (context.reopens) context.forget();
   state_->exchange(context);
 }
+
+bool ReadTables::is_repeated() const { return impl_->context.is_repeated; }
 
 TotalsRead* ReadTables::read_totals(TotalsRead* read) { return std::exchange(impl_->context.totals, read); }
 

@@ -106,7 +106,8 @@ class ReadTables {
   /// Sets the cursors and caches of the running statement aside, for as long as another one runs within it.
   class Suspended {
    public:
-    explicit Suspended(ReadTables& tables);
+    /// `shares_loads`: the other statement reads the same snapshot, as did all earlier ones that said so.
+    Suspended(ReadTables& tables, bool shares_loads);
     ~Suspended();
     Suspended(const Suspended&) = delete;
     Suspended& operator=(const Suspended&) = delete;
@@ -116,6 +117,9 @@ class ReadTables {
     ReadTables& tables_;
     std::unique_ptr<State> state_;
   };
+
+  /// The statement in hand is one of many that share loaded tables, so even a single row is better read by a cursor.
+  bool is_repeated() const;
 
   /// The user's statement is over: what was learned for it goes.
   void end_statement();

@@ -6,6 +6,8 @@
 #include <set>
 
 #include "sql/condition/index_expressions.hpp"
+#include "sql/condition/index_trees.hpp"
+#include "sql/parse/node_search.hpp"
 
 namespace ddb::sql {
 
@@ -28,11 +30,29 @@ const Distribution* distribution_of(const Table& table, const TableStatistics& s
 Selectivity::Selectivity(const Table& table, sqlite3_index_info* info, const PlanHints* hints)
     : table_{table}, info_{info}, hints_{hints_of_table(hints, table.id)} {
   if (hints == nullptr) return;
-  const size_t columns = table.columns.size() + 2 + index_expressions(table).size();  // sort keys only repeat LIMIT
+  const auto expressions = index_expressions(table);
+  const size_t columns = table.columns.size() + 2 + expressions.size();  // sort keys only repeat LIMIT
   std::vector<int> usable;
   for (int i = 0; i < info->nConstraint; ++i)
     if (info->aConstraint[i].usable != 0 && info->aConstraint[i].iColumn < static_cast<int>(columns)) usable.push_back(i);
+  for (size_t n = 0; n < expressions.size(); ++n) {
+    const auto is_on_it = [&](int i) { return column_of(i) == expression_id(n); };
+    if (expressions[n].part != IndexExpression::condition || std::erase_if(usable, is_on_it) == 0) continue;
+    partial_shares_[expression_id(n)] = share_in_index(*table.index(expressions[n].index), usable);
+  }
   total_share_ = share(usable) * hints_.other_share.value_or(1);
+}
+
+/// The conditions of a partial index repeat the query's own, which are constraints on their columns or else among the others.
+double Selectivity::share_in_index(const Index& index, std::span<const int> constraints) const {
+  const ParsedStatement& where = *trees_of(index).where;
+  std::set<uint32_t> columns;
+  for (const SyntaxNode* const condition : hidden_conditions(table_, index))
+    for (const SyntaxNode* const reference : find_nodes(*condition, NodeKind::column))
+      if (const Column* const column = table_.find_column(where.name(reference->token))) columns.insert(column->id);
+  double product = 1;
+  for (const uint32_t column : columns) product *= column_share(column, constraints);
+  return product < 1 ? product : hints_.other_share.value_or(1);
 }
 
 double Selectivity::table_rows() const {
@@ -67,6 +87,7 @@ double Selectivity::values(int constraint) const {
 
 double Selectivity::equal_share(int constraint) const {
   const uint32_t column = column_of(constraint);
+  if (const auto partial = partial_shares_.find(column); partial != partial_shares_.end()) return partial->second;
   const auto& known = sqlite3_vtab_in(info_, constraint, -1) != 0 ? hints_of(column).list_share : hints_of(column).equal_share;
   if (known && !is_join(constraint)) return *known;
   const Distribution* const sampled = distribution(column);

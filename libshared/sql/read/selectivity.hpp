@@ -1,6 +1,7 @@
 // The share of a table's rows that pass the constraints of one call of xBestIndex.
 #pragma once
 
+#include <map>
 #include <span>
 #include <vector>
 
@@ -34,11 +35,13 @@ class Selectivity {
   const Distribution* distribution(uint32_t column) const;
   double equal_share(int constraint) const;
   double column_share(uint32_t column, std::span<const int> constraints) const;
+  double share_in_index(const Index& index, std::span<const int> constraints) const;
   double correlation(std::span<const int> constraints) const;
 
   const Table& table_;
   sqlite3_index_info* info_;
   const TableHints& hints_;
+  std::map<uint32_t, double> partial_shares_;  // of the rows in a partial index, by the hidden column of its condition
   double total_share_ = 1;
 };
 

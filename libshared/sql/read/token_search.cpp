@@ -1,9 +1,11 @@
 #include "sql/read/token_search.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <utility>
 
 #include "sql/condition/token_conditions.hpp"
+#include "sql/row/cell_tokens.hpp"
 #include "sql/row/container_tokens.hpp"
 #include "sql/row/index_entries.hpp"
 #include "sql/text/candidates.hpp"
@@ -30,6 +32,17 @@ Result<std::optional<TextQuery>> candidates_of_condition(std::string_view condit
       std::vector<std::string> tokens = array_tokens(condition);
       tokens.push_back(blank_token());  // the empty array is within every other
       return candidates_with_any(tokens);
+    }
+    case TokenCondition::has_network: return candidates_around(network_cell(condition));
+    case TokenCondition::meets_network: return candidates_meeting({network_cell(condition)});
+    case TokenCondition::has_range: return candidates_around(cell_of_an_end(condition).value_or(""));
+    case TokenCondition::meets_range: return candidates_meeting(cells_of_range(condition));
+    case TokenCondition::similar: {
+      const size_t space = std::min(condition.find(' '), condition.size());
+      double threshold = 0;
+      const bool is_number =
+          std::from_chars(condition.data(), condition.data() + space, threshold).ptr == condition.data() + space;
+      return candidates_similar_to(condition.substr(space), is_number ? threshold : 0);
     }
     case TokenCondition::like:
     case TokenCondition::glob: break;

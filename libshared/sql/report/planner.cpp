@@ -139,6 +139,8 @@ std::expected<Report, std::string> plan_report(StatementPtr query, const optimiz
                                                const PlannerOptions& options) {
   optimize::RulePipeline tree{std::move(query), knowledge};
   tree.apply(optimize::fold_conditions);  // ?1 IS NULL OR id = ?1 reads one row
+  // No step takes a FULL JOIN, and SQLite would compare each row of one side with each of the other.
+  if (options.pairs_outer_joins && tree.apply(optimize::pair_outer_joins)) tree.apply(optimize::index_subqueries);
   return StatementPlanner{*tree, knowledge.statistics, options}.run();
 }
 

@@ -16,7 +16,8 @@ struct PlannerOptions {
   const FragmentContext* context = nullptr;  // nullptr: the session has only SQLite's functions
   bool weighs_costs = true;                  // false: every SELECT that can run in batches does, also without statistics
   bool has_policies = false;
-  Loops loops{};  // of the same query by rows
+  bool pairs_outer_joins = true;  // Mechanism::join_indexes
+  Loops loops{};                  // of the same query by rows
 };
 
 /// `query`: one with numbered parameters and the queries of its views. It must call no stored or volatile function.

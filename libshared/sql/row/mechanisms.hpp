@@ -26,12 +26,15 @@ enum class Mechanism : uint8_t {
   fragment_costs,   // a query is only split if that pays
   prefetch,         // the rows of statements that are known in advance are read together
   join_keys,        // a join passes its keys into a subquery that would be computed whole
+  join_indexes,     // the rows of a subquery are found by the keys of its join, not compared with each row
+  shared_loads,     // the calls of stable functions in a query share the tables that they have loaded
 };
 
 /// In the order of the enumerators, as PRAGMA disabled_mechanisms takes them.
-inline constexpr auto mechanism_names = std::to_array<std::string_view>(
-    {"statistics", "limits", "null_order", "extremes", "expressions", "conditions", "semi_joins", "batch_lookups", "batch_checks",
-     "cache_in_memory", "numeric_sums", "write_in_memory", "fragments", "fragment_costs", "prefetch", "join_keys"});
+inline constexpr auto mechanism_names =
+    std::to_array<std::string_view>({"statistics", "limits", "null_order", "extremes", "expressions", "conditions", "semi_joins",
+                                     "batch_lookups", "batch_checks", "cache_in_memory", "numeric_sums", "write_in_memory",
+                                     "fragments", "fragment_costs", "prefetch", "join_keys", "join_indexes", "shared_loads"});
 
 inline std::optional<Mechanism> find_mechanism(std::string_view name) {
   const auto* const found = std::ranges::find(mechanism_names, name);

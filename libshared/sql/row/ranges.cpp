@@ -136,6 +136,14 @@ void give_relation(sqlite3_context* context, int, sqlite3_value** arguments) {
 
 }  // namespace
 
+RangeEnds written_ends(std::string_view range) {
+  size_t at = 1;
+  RangeEnds ends;
+  ends.lower = written_end(range, at, ",");
+  ends.upper = written_end(range, ++at, ")]");
+  return at + 1 == range.size() ? ends : RangeEnds{};
+}
+
 void add_range_functions(sqlite3* db) {
   constexpr int flags = SQLITE_UTF8 | SQLITE_DETERMINISTIC | SQLITE_INNOCUOUS;
   sqlite3_create_function_v2(db, "range_of", 4, flags, nullptr, give_range_of, nullptr, nullptr, nullptr);

@@ -8,9 +8,20 @@
 // as texts. Both functions fail for what is no range of the type.
 #pragma once
 
+#include <optional>
+#include <string>
+#include <string_view>
+
 struct sqlite3;
 
 namespace ddb::sql {
+
+/// Without their quotes; nullopt: there is no such end.
+struct RangeEnds {
+  std::optional<std::string> lower, upper;
+};
+/// Of a range that is not empty. A malformed one has none.
+RangeEnds written_ends(std::string_view range);
 
 void add_range_functions(sqlite3* db);
 

@@ -62,6 +62,7 @@ class Reader {
   }
   /// From now on, a scan locks each key that it passes, also those that its selection leaves out, up to locked_max (K13).
   void lock_scans() { locks_scans_ = true; }
+  bool locks_scans() const { return locks_scans_; }
   /// Some are kept: the commit has something to write.
   bool keeps_rows() const { return keeps_rows_; }
   /// Of what is likely to be all that the transaction reads: see env::KvTxn.

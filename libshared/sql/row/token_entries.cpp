@@ -8,7 +8,9 @@
 #include <utility>
 
 #include "codec/row.hpp"
+#include "sql/row/cell_tokens.hpp"
 #include "sql/row/container_tokens.hpp"
+#include "sql/tsearch/trigrams.hpp"
 #include "sql/tsearch/vector.hpp"
 
 namespace ddb::sql {
@@ -128,7 +130,7 @@ TokenMaker::TokenMaker(const Table& table, const Index& index)
 
 Result<std::unique_ptr<TokenMaker>> TokenMaker::open(const Table& table, const Index& index) {
   std::unique_ptr<TokenMaker> maker{new TokenMaker{table, index}};
-  if (index.tokens != Tokens::fts5 && index.tokens != Tokens::trigrams) return maker;
+  if (index.tokens != Tokens::fts5 && index.tokens != Tokens::trigrams && index.tokens != Tokens::word_trigrams) return maker;
   auto tokenizer = table.text ? Tokenizer::open(table.text->tokenizer) : trigram_tokenizer();
   if (!tokenizer) return std::unexpected(tokenizer.error());
   maker->tokenizer_ = *std::move(tokenizer);
@@ -137,9 +139,14 @@ Result<std::unique_ptr<TokenMaker>> TokenMaker::open(const Table& table, const I
 
 Result<void> TokenMaker::cut(std::string_view text, const Tokenizer::Take& take) {
   if (kind_ == Tokens::fts5) return tokenizer_->cut(text, take);
-  if (kind_ == Tokens::trigrams) return tokenizer_->cut(without_dotted_i(text), take);
+  if (kind_ == Tokens::word_trigrams) std::ranges::for_each(tsearch::trigrams_of(text), take);
+  if (tokenizer_ != nullptr) return tokenizer_->cut(without_dotted_i(text), take);
   // SQLite's clients may have stored any text. A search that reads such a row reports it.
-  if (kind_ == Tokens::elements) {
+  if (kind_ == Tokens::networks) {
+    take(network_cell(text) + cell_end);
+  } else if (kind_ == Tokens::ranges) {
+    for (const std::string& cell : cells_of_range(text)) take(cell + cell_end);
+  } else if (kind_ == Tokens::elements) {
     std::ranges::for_each(array_tokens(text), take);
   } else if (kind_ != Tokens::lexemes) {
     const JsonTokens tokens = json_tokens(text);

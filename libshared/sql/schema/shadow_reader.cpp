@@ -10,7 +10,6 @@
 #include <utility>
 
 #include "sql/bind/comparison_traits.hpp"
-#include "sql/condition/partial_index.hpp"
 #include "sql/parse/lexer.hpp"
 #include "sql/parse/sql_error.hpp"
 #include "sql/parse/sqlite_error.hpp"
@@ -23,6 +22,8 @@
 #include "sql/row/rows.hpp"
 #include "sql/row/sqlite_versions.hpp"
 #include "sql/schema/group_layout.hpp"
+#include "sql/schema/index_kinds.hpp"
+#include "sql/schema/partition_index.hpp"
 #include "sql/schema/placeholders.hpp"
 #include "sql/schema/rowid_layout.hpp"
 #include "sql/schema/shadow_catalog.hpp"
@@ -81,23 +82,6 @@ Result<std::vector<NamedSql>> tables_of_users(sqlite3* db) {
   return found;
 }
 
-/// By the operator class that PostgreSQL's clients have declared.
-Tokens tokens_of(const Table& table, const Index& index) {
-  const IndexWords& words = descriptor_of(index).words;
-  const bool plain = index.columns.size() == 1 && index.columns.front().order() == codec::KeyOrder{} && !index.unique && index.where.empty();
-  if (!plain) return Tokens::none;
-  std::string kind = words.columns.empty() ? "" : words.columns.front().operator_class;
-  if (words.method == "gin") {  // other methods have classes with these names, too
-    const Column* const column = table.column(index.columns.front().column);
-    if (kind.empty() && column != nullptr) kind = implied_gin_class(column->type);
-    if (kind == "jsonb_ops") return Tokens::json;
-    if (kind == "jsonb_path_ops") return Tokens::json_values;
-    if (kind == "array_ops") return Tokens::elements;
-  }
-  if (kind == "tsvector_ops") return Tokens::lexemes;
-  return kind == "gin_trgm_ops" || kind == "gist_trgm_ops" ? Tokens::trigrams : Tokens::none;
-}
-
 std::unexpected<Error> unfit_for_keys(std::string_view collation) {
   return fail(SqlState::feature_not_supported, "a key or an index cannot use the collation " + std::string{collation} + ", which only its program has",
               "drop the index, or use NOCASE");
@@ -149,7 +133,9 @@ class TableReader {
     for (const auto step : {&TableReader::read_kind, &TableReader::read_columns, &TableReader::keep_column_ids,
                             &TableReader::read_indexes, &TableReader::read_stage})
       if (auto done = (this->*step)(); !done) return done;
+    if (before_ == nullptr && needs_partition_index(table_)) add_partition_index(table_, next_id_++);
     if (before_ == nullptr) return {};
+    inherit_partition_index(table_, *before_);
     inherit_layout(table_, *before_);
     return inherit_group(table_, *before_, next_id_);
   }
@@ -317,7 +303,7 @@ class TableReader {
       index.tokens = tokens_of(table_, index);
       index.oldest_sqlite = oldest_sqlite_for(index.sql);
       index.collation_version = collation_version_for(descriptor_of(index).uses);
-      index.readable = index.has_expressions() && readable_where(table_, index).has_value();
+      index.readable = would_be_readable(table_, index);
     }
     table_.indexes.push_back(std::move(index));
   }
@@ -327,7 +313,9 @@ class TableReader {
     if (before_ == nullptr) return nullptr;
     const auto number = [](const Index& i) { return i.name.substr(i.name.rfind('_') + 1); };
     for (const auto& old : before_->indexes) {
-      if (old.sql.empty() != index.sql.empty() || old.origin == IndexOrigin::primary_key) continue;
+      if (old.sql.empty() != index.sql.empty() || old.origin == IndexOrigin::primary_key ||
+          old.origin == IndexOrigin::partitions)
+        continue;
       if (index.sql.empty() ? number(old) == number(index) : same_name(old.name, index.name)) return &old;
     }
     return nullptr;

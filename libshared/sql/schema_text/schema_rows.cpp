@@ -15,7 +15,7 @@ std::vector<SchemaRow> schema_rows(const Schema& schema) {
       rows[table.primary_key_index] = {"index", table.primary_key_index_name, table.name, table.primary_key_index, {}};
     if (table.text) continue;
     for (const auto& index : table.indexes)
-      if (index.origin != IndexOrigin::primary_key)
+      if (index.origin != IndexOrigin::primary_key && index.origin != IndexOrigin::partitions)
         rows[index.id] = {"index", index.name, table.name, index.id, index.sql.empty() ? std::nullopt : std::optional{index.sql}};
   }
   for (const auto& [id, object] : schema.objects()) rows[id] = {"view", object.name, object.name, 0, object.sql};

@@ -9,7 +9,9 @@
 #include "sql/catalog/definition_locks.hpp"
 #include "sql/change/add_primary_key.hpp"
 #include "sql/read/virtual_table.hpp"
+#include "sql/schema/index_kinds.hpp"
 #include "sql/schema/policy_meaning.hpp"
+#include "sql/schema/twin_names.hpp"
 #include "sql/schema_text/object_descriptor.hpp"
 #include "sql/schema_text/stored_names.hpp"
 #include "sql/schema_text/table_descriptor.hpp"
@@ -252,6 +254,58 @@ SqlResult<void> DefinitionRunner::check_beside_postponed(const ParsedStatement& 
       {SqlState::feature_not_supported,
        fmt::format("cannot change the names in table {}: its SET DEFINITION waits for a key that the commit adds", table.name),
        "commit first"}));
+}
+
+SqlResult<void> DefinitionRunner::renew_indexes(const ParsedStatement& s) {
+  if (block_.is_open() || settings_.is_read_only()) return {};
+  const std::string name = s.tokens.size() > 1 ? s.name(s.tokens.size() - 1) : "";
+  const auto schema = txn_.present_schema();
+  for (const auto& [id, table] : schema->tables) {
+    for (const Index& index : table.indexes) {
+      const bool is_meant = name.empty() || same_name(name, table.name) || same_name(name, index.name);
+      if (!is_meant || !is_outdated(table, index) || is_twin(index.name)) continue;
+      if (!catalog_.all_gateways_know(level_of_new_indexes)) return {};
+      if (auto renewed = renew_index(table, index); !renewed) return renewed;
+    }
+  }
+  return {};
+}
+
+/// A new index is filled after its commit, and is dropped if that fails. So a spare one shows first that the rows fit, and serves
+/// the queries meanwhile.
+SqlResult<void> DefinitionRunner::renew_index(const Table& table, const Index& index) {
+  const auto find = [&](const auto& is_wanted) {
+    const auto schema = txn_.present_schema();
+    const auto now = schema->tables.find(table.id);
+    return now != schema->tables.end() && std::ranges::any_of(now->second.indexes, is_wanted);
+  };
+  // Another session may have dropped, renamed or replaced it.
+  const auto is_unchanged = [&] { return find([&](const Index& one) { return one.id == index.id && one.sql == index.sql; }); };
+  if (!is_unchanged()) return {};
+  std::string spare = index.name + "_ccnew";
+  for (int number = 1; txn_.present_schema()->find_table_of_index(spare) != nullptr; ++number)
+    spare = fmt::format("{}_ccnew{}", index.name, number);
+  const ParsedStatement s = parse_statement(index.sql);
+  const std::string_view rest = s.text.substr(s.tokens[s.head.name.last - 1].end());
+  const auto run_one = [&](const std::string& ddl) { return define(parse_statement(ddl)); };
+  if (const auto made = run_one(fmt::format("CREATE INDEX main.{}{}", quote_name(spare), rest)); !made)
+    return std::unexpected(made.error());
+  bool is_replaced = false;
+  const std::string drop = "DROP INDEX main." + quote_name(index.name);
+  const auto done = commands_.atomically([&]() -> Executed {
+    is_replaced = false;
+    if (const auto locked = lock(parse_statement(drop)); !locked) return std::unexpected(locked.error());
+    if (!is_unchanged()) return result_of(s);
+    is_replaced = true;
+    auto dropped = run_one(drop);
+    return dropped ? run_one(fmt::format("CREATE INDEX main.{}{}", s.cut(s.head.name), rest)) : dropped;
+  });
+  if (is_replaced && !find([&](const Index& one) { return one.name == index.name && one.state == IndexState::public_; }))
+    return refuse(fmt::format("index {} could not be built again, and {} has taken its place", index.name, spare),
+                  Code::unavailable);
+  const auto dropped = run_one("DROP INDEX IF EXISTS main." + quote_name(spare));
+  if (!done || !dropped) return std::unexpected(done ? dropped.error() : done.error());
+  return {};
 }
 
 /// A syntax error gets its position in the client's text.

@@ -30,6 +30,8 @@ class DefinitionRunner : private SessionContext {
   Executed define(const ParsedStatement& s, std::span<const Parameter> parameters = {});
   /// 42501: the role may not run this definition or REINDEX.
   SqlResult<void> check_privileges(const ParsedStatement& s);
+  /// The last step of REINDEX: replaces each index that is_outdated() by a new one.
+  SqlResult<void> renew_indexes(const ParsedStatement& s);
   /// As Session::lock_definition().
   SqlResult<void> lock_ahead(const ParsedStatement& s);
 
@@ -37,6 +39,7 @@ class DefinitionRunner : private SessionContext {
   SqlResult<std::unique_ptr<env::KvTxn>> lock(const ParsedStatement& s);
   Result<void> give_new_sequences(const Table& was);
   Executed define_temporary(const ParsedStatement& s, std::span<const Parameter> parameters);
+  SqlResult<void> renew_index(const Table& table, const Index& index);
   SqlResult<void> check_form(const ParsedStatement& s) const;
   SqlResult<void> check_beside_postponed(const ParsedStatement& s, const Table& table) const;
   Executed apply_plain(const ParsedStatement& s);

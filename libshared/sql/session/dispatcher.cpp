@@ -156,7 +156,10 @@ Executed Dispatcher::dispatch_command(const ParsedStatement& s, const Request& r
     case StatementKind::analyze:
       if (auto may = s.is(0, "REINDEX") ? definitions_.check_privileges(s) : SqlResult<void>{}; !may)
         return std::unexpected(may.error());
-      return delivery.finish(run_analyze(s, executor_, catalog_));
+      return delivery.finish(run_analyze(s, executor_, catalog_).and_then([&](Outcome outcome) {
+        const auto renewed = s.is(0, "REINDEX") ? definitions_.renew_indexes(s) : SqlResult<void>{};
+        return renewed.transform([&] { return std::move(outcome); });
+      }));
     case StatementKind::pragma: return dispatch_pragma(s, request, delivery);
     case StatementKind::other: break;
     default: return commands_.run(s);

@@ -19,6 +19,7 @@ std::string cost_of_grouped_index(const Table& table, const Index& index) {
 
 std::string name_of_grouped_index(const Table& table, const Index& index) {
   if (!index.sql.empty()) return "index " + index.name;
+  if (index.origin == IndexOrigin::partitions) return "PARTITION BY (" + shown_columns(table, index) + ")";
   return (index.origin == IndexOrigin::primary_key ? "PRIMARY KEY (" : "UNIQUE (") + shown_columns(table, index) + ")";
 }
 

@@ -2,13 +2,16 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "sql/row/cell_tokens.hpp"
 #include "sql/row/container_tokens.hpp"
 #include "sql/tsearch/query.hpp"
+#include "sql/tsearch/trigrams.hpp"
 
 namespace ddb::sql {
 
@@ -121,6 +124,34 @@ std::optional<TextQuery> candidates_with_any(const std::vector<std::string>& tok
   TextQuery any{.kind = TextQuery::Kind::any};
   for (const std::string& token : std::set(tokens.begin(), tokens.end())) any.children.push_back(TextQuery::of({.token = token}));
   return any;
+}
+
+std::optional<TextQuery> candidates_around(const std::string& cell) {
+  if (cell.empty()) return std::nullopt;
+  std::vector<std::string> tokens;
+  for (size_t size = 0; size <= cell.size(); ++size) tokens.push_back(cell.substr(0, size) + cell_end);
+  return candidates_with_any(tokens);
+}
+
+std::optional<TextQuery> candidates_meeting(const std::vector<std::string>& cells) {
+  std::vector tokens{std::string{empty_range_cell} + cell_end};
+  for (const std::string& cell : cells) {
+    if (cell.empty()) return std::nullopt;
+    for (size_t size = 0; size < cell.size(); ++size) tokens.push_back(cell.substr(0, size) + cell_end);
+  }
+  auto any = candidates_with_any(tokens);
+  for (const std::string& cell : cells) any.value().children.push_back(TextQuery::of({.token = cell, .prefix = true}));
+  return any;
+}
+
+std::optional<TextQuery> candidates_similar_to(std::string_view text, double threshold) {
+  constexpr double rounding = 1e-6;  // similarities are floats
+  const std::vector<std::string> trigrams = tsearch::trigrams_of(text);
+  auto some = threshold > 0 && threshold <= 1 ? candidates_with_any(trigrams) : std::nullopt;
+  if (!some) return std::nullopt;
+  some->kind = TextQuery::Kind::some;
+  some->least = static_cast<size_t>(std::max(std::ceil((threshold - rounding) * static_cast<double>(trigrams.size())), 1.0));
+  return some;
 }
 
 }  // namespace ddb::sql

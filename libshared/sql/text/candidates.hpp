@@ -22,4 +22,12 @@ std::optional<TextQuery> candidates_of_tsquery(std::string_view query);
 std::optional<TextQuery> candidates_with_all(std::vector<std::string> tokens);
 std::optional<TextQuery> candidates_with_any(const std::vector<std::string>& tokens);
 
+/// Rows that have this cell of row/cell_tokens.hpp within theirs. An empty one may be anywhere.
+std::optional<TextQuery> candidates_around(const std::string& cell);
+/// Rows that overlap one of these cells, and empty ranges, which lie within any.
+std::optional<TextQuery> candidates_meeting(const std::vector<std::string>& cells);
+
+/// Rows that have this share of the text's trigrams, as pg_trgm cuts them. No row with fewer is as similar, or has words that are.
+std::optional<TextQuery> candidates_similar_to(std::string_view text, double threshold);
+
 }  // namespace ddb::sql

@@ -90,6 +90,7 @@ class Matcher::Node {
 
   Result<bool> seek(BytesView from) {
     if (ended_ || (!row_.empty() && row_ >= from)) return !ended_;
+    if (auto read = row_.empty() ? read_alternatives(from) : Result<void>{}; !read) return std::unexpected(read.error());
     row_ = from;
     const auto found = find();
     ended_ = !found || !*found;
@@ -118,6 +119,7 @@ class Matcher::Node {
       case TextQuery::Kind::near: return find_near();
       case TextQuery::Kind::all: return leap(children_, row_);
       case TextQuery::Kind::any: return find_any();
+      case TextQuery::Kind::some: return find_some();
       case TextQuery::Kind::but: return find_but();
       case TextQuery::Kind::nothing: break;
     }
@@ -133,6 +135,31 @@ class Matcher::Node {
     }
     if (lowest != nullptr) row_ = *lowest;
     return lowest != nullptr;
+  }
+
+  /// No row before that of the k-th child can have k of them, so the others leap there.
+  Result<bool> find_some() {
+    for (std::vector<BytesView> rows;; rows.clear()) {
+      for (const auto& child : children_) {
+        const auto found = child->seek(row_);
+        if (!found) return found;
+        if (*found) rows.emplace_back(child->row_);
+      }
+      if (rows.size() < query_.least) return false;
+      std::ranges::sort(rows);
+      row_ = rows[query_.least - 1];
+      if (rows.front() == row_) return true;
+    }
+  }
+
+  /// Each alternative is sure to be read, so all those of one token share their first request.
+  Result<void> read_alternatives(BytesView from) {
+    constexpr size_t shared_terms_min = 4;
+    if (query_.kind != TextQuery::Kind::any && query_.kind != TextQuery::Kind::some) return {};
+    std::vector<Postings*> terms;
+    for (const auto& child : children_)
+      if (child->terms_.size() == 1 && child->children_.empty()) terms.push_back(child->terms_.front().get());
+    return terms.size() < shared_terms_min ? Result<void>{} : Postings::read_first_pages(terms, from);
   }
 
   Result<bool> find_but() {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "sql/row/spans.hpp"
@@ -48,6 +49,35 @@ Postings::Postings(const TokenIndex& index, const QueryTerm& term, uint32_t page
 
 Postings::~Postings() {
   if (rest_ && reads_ahead_) index_.reader.leave(*rest_);
+}
+
+Result<void> Postings::read_first_pages(std::span<Postings* const> all, BytesView row_parts) {
+  Reader& reader = all.front()->index_.reader;
+  env::BatchRequest request{.spans = {}, .rows_max = postings_page_min};
+  std::vector<Postings*> asked;
+  for (Postings* const one : all) {
+    if (one->is_prefix_ || !one->rest_ || !one->page_.empty() || asked.size() == env::batch_spans_max) continue;
+    env::KeySpan span{one->rest_->start + Bytes{row_parts}, one->rest_->end};
+    if (span.start.size() > env::user_key_bytes_max) continue;
+    request.spans.push_back(std::move(span));
+    asked.push_back(one);
+  }
+  if (asked.empty() || reader.locks_scans()) return {};
+  auto batch = reader.read_batch(request);
+  if (!batch) return std::unexpected(batch.error());
+  auto next = std::make_move_iterator(batch->rows.begin());
+  for (size_t i = 0; i < asked.size(); next += batch->spans[i++].rows) {
+    if (!batch->spans[i].is_read) continue;  // seek() will read it, and wait for its locks
+    env::ScanPage page;
+    page.rows.assign(next, next + batch->spans[i].rows);
+    page.rest = std::move(batch->spans[i].rest);
+    if (auto covered = env::covered(request.spans[i], false, page.rest); !env::is_empty(covered))
+      reader.note_read(std::move(covered));
+    reader.add_own_writes({.span = request.spans[i], .reverse = false, .rows_max = postings_page_min}, page);
+    asked[i]->page_ = std::move(page.rows);
+    asked[i]->rest_ = std::move(page.rest);
+  }
+  return {};
 }
 
 Result<bool> Postings::seek(BytesView row_parts) {

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "base/result.hpp"
@@ -37,6 +38,9 @@ class Postings {
   ~Postings();
   Postings(const Postings&) = delete;
   Postings& operator=(const Postings&) = delete;
+
+  /// Reads for all by one request, from these key parts on. They must be of one index, and none may have been used.
+  static Result<void> read_first_pages(std::span<Postings* const> all, BytesView row_parts);
 
   /// Goes on to the first row whose key parts are not below these. False: there is none.
   Result<bool> seek(BytesView row_parts);

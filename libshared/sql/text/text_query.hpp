@@ -34,13 +34,15 @@ struct TextQuery {
     near,     // the phrases, with at most `distance` tokens between them
     all,
     any,
-    but,  // the first child, and none of the others
+    but,   // the first child, and none of the others
+    some,  // at least `least` of the children
   };
   Kind kind = Kind::nothing;
   std::vector<TextQuery> children{};
   std::vector<QueryPhrase> phrases{};  // none is empty
   int64_t distance = 10;
   std::optional<std::vector<uint32_t>> columns{};  // of near: where the phrases count, ascending; nullopt: everywhere
+  size_t least = 1;
 
   static TextQuery of(QueryTerm term);
   /// a AND b, and so on. A chain of one operator is one node.

@@ -191,7 +191,11 @@ Subtree cast(Subtree value, std::string_view type) {
 Subtree subquery(Subtree query) { return Node{NodeKind::subquery}.put("(").put(std::move(query)).put(")").done(); }
 Subtree exists(Subtree query) { return Node{NodeKind::exists}.put("EXISTS").put(subquery(std::move(query))).done(); }
 
-Subtree star() { return Node{NodeKind::star}.put("*").done(); }
+Subtree star(std::string_view label) {
+  Node node{NodeKind::star};
+  if (!label.empty()) node.name(label).put(".");
+  return node.put("*").done();
+}
 Subtree result(Subtree expression, std::string_view alias) {
   return Node{NodeKind::result}.put(std::move(expression)).alias(alias).done();
 }
@@ -218,6 +222,20 @@ Subtree from_both(const Subtree& first, const Subtree& second) {
   for (Subtree& part : first.children()) node.put(std::move(part));
   node.touch().put(Node{NodeKind::join}.put(",").done());
   for (Subtree& part : second.children()) node.put(std::move(part));
+  return node.done();
+}
+
+Subtree joined(const Subtree& from_clause, bool keeps_left, Subtree item, std::string_view alias, Subtree condition) {
+  const SyntaxNode shape{.kind = NodeKind::join, .keeps_left = keeps_left};
+  const Subtree join{shape, keeps_left ? std::vector{word("LEFT"), word("JOIN")} : std::vector{word("JOIN")}};
+  const Subtree on = Node{NodeKind::on}.put(std::move(condition)).done();
+  return continued(from_clause, {join, Node{NodeKind::source}.put(std::move(item)).alias(alias).put("ON").put(on).done()});
+}
+
+Subtree continued(const Subtree& from_clause, Subtrees joins_and_sources) {
+  Node node{NodeKind::from};
+  for (Subtree& part : from_clause.children()) node.put(std::move(part));
+  for (Subtree& part : joins_and_sources) node.put(std::move(part));
   return node.done();
 }
 

@@ -64,7 +64,8 @@ Subtree exists(Subtree query);
 
 // Queries.
 
-Subtree star();
+/// `label`: of one source; empty: of all.
+Subtree star(std::string_view label = {});
 /// `alias` may be empty, here and in source().
 Subtree result(Subtree expression, std::string_view alias = {});
 /// Expressions may stand for results.
@@ -77,6 +78,10 @@ Subtree source(Subtree item, std::string_view alias = {}, bool is_not_indexed = 
 Subtree from(Subtree item, std::string_view alias = {}, bool is_not_indexed = false);
 /// The FROM clause with the sources of one, a comma, and those of another.
 Subtree from_both(const Subtree& first, const Subtree& second);
+/// The FROM clause with one more source, behind JOIN or LEFT JOIN.
+Subtree joined(const Subtree& from_clause, bool keeps_left, Subtree item, std::string_view alias, Subtree condition);
+/// The FROM clause with further joins and sources of another.
+Subtree continued(const Subtree& from_clause, Subtrees joins_and_sources);
 /// `nulls_last` adds NULLS LAST.
 Subtree sort_term(Subtree expression, bool descending, bool nulls_last = false);
 /// A where, having or group_by over these expressions.

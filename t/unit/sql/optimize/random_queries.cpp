@@ -56,7 +56,9 @@ class QueryGrammar {
       case 'I':
         return pick({"%K", "%K DESC", "%K, %K", "%K, %K DESC", "lower(s)", "a + b, n", "CAST(s AS INT)", "coalesce(a, 0) DESC",
                      "s COLLATE NOCASE"});
-      case 'R': return pick({"a IS NOT NULL", "a = %N", "s = '3'"});
+      case 'R':
+        return pick({"a IS NOT NULL", "a = %N", "s = '3'", "n IN (1, 2, 3)", "NOT b", "(s = '3' OR s < 'a') AND a > 1",
+                     "a + b > 3", "s NOT IN ('a', '3')", "u IN (1, '3')", "c IN ('a', 'b')", "a IN ('3', 4)"});
       case 'T': return pick({"p", "p", "q", "q", "plain", "renamed", "joined", "(SELECT * FROM p WHERE n <> 3)"});
       case 'G':  // SQLite leaves the affinity of a compound open unless its arms agree
         return pick({"(SELECT %M AS k, count(*) AS v FROM %T y WHERE %2 GROUP BY 1)", "(SELECT DISTINCT %M AS k, n AS v FROM %T)",
@@ -73,6 +75,17 @@ class QueryGrammar {
         return pick(
             {"min(@.%M)", "max(@.%M)", "min(%E)", "max(%E)", "max(@.%M) = '3'", "lower(min(@.c))", "coalesce(max(@.a), 0) + 1"});
       case 'W': return pick({"1", "%F", "%F", "%F", "%F AND %F", "(%F OR %F)", "NOT (%F)"});
+      case 'Y':  // what partial indexes say, and the like of it
+        return pick({"@.n IN (1, 2, ?1)", "@.n IN (%N, %N)", "NOT @.b", "@.b IS FALSE", "@.a + @.b > %V", "@.s = %V AND @.a > 1",
+                     "@.s NOT IN ('a', %S)", "@.u IN (1, %S)", "@.c IN (%S, 'b')", "@.a IN (%S, 4)"});
+      case 'U': return pick({"FULL JOIN", "FULL JOIN", "RIGHT JOIN", "LEFT JOIN", "JOIN"});
+      case 'Z':
+        return pick(
+            {"%G", "%G", "(SELECT # AS k, n AS v FROM %T x WHERE %W)", "(SELECT +%K AS k, count(*) AS v FROM %T GROUP BY id)"});
+      case 'B':
+        return pick({"rank() OVER (ORDER BY #%D)", "lag(x.id) OVER (ORDER BY #%D, x.id)", "lead(x.id) OVER (ORDER BY #%D, x.id)",
+                     "count(*) OVER (PARTITION BY x.n ORDER BY #%D)", "ntile(3) OVER (ORDER BY #%D, x.id)",
+                     "count(*) OVER (ORDER BY #%D, x.id ROWS BETWEEN 1 PRECEDING AND 2 FOLLOWING)"});
       case 'F': return condition();
       default: return query();
     }
@@ -83,7 +96,7 @@ class QueryGrammar {
                  "(?1 IS NULL OR # %P ?1)", "(# = ?2 OR ?2 > 2 AND %F)", "# = coalesce(?1, #)",
                  "CASE WHEN ?1 THEN %F WHEN ?2 = 1 THEN 1 END", "CASE WHEN ?2 IS NULL THEN %F ELSE %F END",
                  "(# < ?1 OR # = ?2 AND %F)", "(@.%K, @.%K) IN (VALUES (%V, %N), (%N, %A), (%S, %S))",
-                 "(# > 1 AND %F OR # > 1 AND %F)"});
+                 "(# > 1 AND %F OR # > 1 AND %F)", "(# = %V AND @.n = %N OR # = %V AND @.n = %N OR # = %V AND @.n = %N)", "%Y"});
   }
 
   std::string_view query() {
@@ -108,6 +121,10 @@ class QueryGrammar {
          "WITH g(j, w) AS %G SELECT x.id, w FROM %T x %J g ON j = x.%K WHERE %H ORDER BY 1, 2",
          "SELECT id, v FROM (SELECT x.*, v FROM p x %J %G g ON x.%K = k) x WHERE %H ORDER BY 1, 2",
          "SELECT x.id, y.id, q.id FROM %T x %J (p y %J q ON q.n = y.b) ON y.%K = x.%K WHERE %H ORDER BY 1, 2, 3",
+         "SELECT g.v, h.v FROM %Z g %U %Z h ON h.k = g.k AND h.v <> %N ORDER BY 1, 2",
+         "SELECT x.id, g.v, h.v FROM %T x %U %Z g ON g.k = x.%K %U %Z h ON h.k = g.k WHERE %W OR x.id IS NULL ORDER BY 1, 2, 3",
+         "SELECT x.id, y.id FROM %T x %J %T y ON y.%K BETWEEN %C AND x.n + 2 WHERE %W ORDER BY 1, 2",
+         "SELECT x.id, %B FROM %T x WHERE %W ORDER BY %O %L",
          "SELECT x.%M, count(*) FROM %T x WHERE %W GROUP BY 1 ORDER BY 1%D %L",
          "SELECT id FROM %T x WHERE %W AND EXISTS (SELECT 1 FROM %T y WHERE y.%K = x.%K AND %2) ORDER BY 1",
          "SELECT id FROM %T x WHERE EXISTS (SELECT * FROM %T y WHERE %2 AND x.a = b) ORDER BY %O %L",
@@ -178,7 +195,7 @@ class PlannedBesideStock {
         text += grammar_.expand(fmt::format("INSERT INTO {} VALUES ({}, %A, %A, %N, %S, %S, %A);", table, id));
       for (int i = 0; i < 7; ++i)
         indexes_ +=
-            grammar_.expand(fmt::format("CREATE INDEX {0}{1} ON {0}(%I){2};\n", table, i, random_.one_in(7) ? " WHERE %R" : ""));
+            grammar_.expand(fmt::format("CREATE INDEX {0}{1} ON {0}(%I){2};\n", table, i, random_.one_in(4) ? " WHERE %R" : ""));
     }
     REQUIRE(stock_.script(text) == "");
     REQUIRE(script(*database_.session(), text + indexes_) == "");

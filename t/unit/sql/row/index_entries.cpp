@@ -110,7 +110,7 @@ TEST_CASE("NULLs in a declared key: many rows, each with its rowid; NULLs in a u
 TEST_CASE("partial and expression indexes hold what SQLite would, under the columns' affinities") {
   const auto schema = schema_of({"CREATE TABLE t(id INTEGER PRIMARY KEY, a TEXT, b INT)",
                                  "CREATE UNIQUE INDEX i ON t(lower(a) COLLATE NOCASE DESC, b + 1) WHERE a > 5 AND b IS NOT NULL",
-                                 "CREATE INDEX unread ON t(b) WHERE abs(b) > 2"});
+                                 "CREATE INDEX unread ON t(b) WHERE 1"});
   const sql::Table& table = *schema.find_table("t");
   CHECK(table.index(table.indexes[0].id)->where == "a > 5 AND b IS NOT NULL");
   auto writer = sql::RowWriter::open(table);
