@@ -251,7 +251,7 @@ std::vector<IndexView> indexes_of(const sql::Table& table) {
     take_words(descriptor_of(table).primary_key().words);
   }
   for (const sql::Index& index : table.indexes) {
-    if (index.origin == sql::IndexOrigin::text) continue;
+    if (index.origin == sql::IndexOrigin::text || index.origin == sql::IndexOrigin::partitions) continue;
     if (index.state != sql::IndexState::public_ || index.origin == sql::IndexOrigin::primary_key) continue;
     std::string name = index.origin == sql::IndexOrigin::create ? index.name : declared_name(table, index);
     const sql::IndexDescriptor& declared = descriptor_of(index);

@@ -55,6 +55,7 @@ constexpr std::array known_settings{
     Known{"block_size", "8192", Known::fixed},
     Known{"ddb.as_of_system_time", "off"},
     Known{"ddb.batches", "auto"},
+    Known{"ddb.inline_functions", "on"},
     Known{"ddb.migration", ""},
     Known{"ddb.seen", "0"},
     Known{"ddb.strict", "off"},
@@ -119,7 +120,7 @@ const std::map<std::string, BuiltInSetting, std::less<>>& built_in_settings() {
       const Known ignored{one.name, one.ignored_value.value_or(""), one.context.ends_with("user") ? Known::silent : Known::fixed};
       out.try_emplace(sql::to_lower(one.name), BuiltInSetting{ignored, {}, true}).first->second.type = one.type;
     }
-    out.at("ddb.strict").type = {"bool"};
+    out.at("ddb.strict").type = out.at("ddb.inline_functions").type = {"bool"};
     for (const char* const name :
          {"pg_trgm.similarity_threshold", "pg_trgm.word_similarity_threshold", "pg_trgm.strict_word_similarity_threshold"})
       out.at(name).type = {"real", "0", "1"};
@@ -377,6 +378,7 @@ const Settings::Parsed& Settings::parse() const {
       .float_digits = std::min<int8_t>(number_in<int8_t>(value("extra_float_digits")).value_or(1), 1),
   });
   parsed_.batches = sql::find_batch_mode(value("ddb.batches")).value_or(sql::BatchMode::automatic);
+  parsed_.inlines_tables = value("ddb.inline_functions") == "on";
   parsed_.strictness = sql::Strictness{value("ddb.strict") == "on"};
   const std::string_view level = value("transaction_isolation");
   parsed_.isolation = level == "serializable"      ? env::Isolation::serializable

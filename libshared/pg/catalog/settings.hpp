@@ -59,6 +59,7 @@ class Settings {
     env::Isolation isolation = env::Isolation::read_committed;
     bool read_only = false;  // transaction_read_only
     bool standard_strings = true;
+    bool inlines_tables = true;  // ddb.inline_functions
     sql::Strictness strictness{false};
     sql::BatchMode batches = sql::BatchMode::automatic;
     // Milliseconds; zero: none.

@@ -67,7 +67,7 @@ bool has_outdated_key(const sql::Schema& schema, const sql::Table& table, const 
     return part.column == column.id && part.type_order != key_order(schema, column);
   };
   const auto is_outdated = [&](const sql::Index& index) {
-    return index.sql.empty() && std::ranges::any_of(index.columns, differs);
+    return index.sql.empty() && index.origin != sql::IndexOrigin::partitions && std::ranges::any_of(index.columns, differs);
   };
   return std::ranges::any_of(table.primary_key, differs) || std::ranges::any_of(table.indexes, is_outdated);
 }

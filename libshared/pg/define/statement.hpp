@@ -25,6 +25,7 @@ struct Statement {
     uint64_t role = sql::everybody;   // which decides what `path` means
     Styles styles = {};               // which its casts to text follow
     sql::Strictness strictness = {};
+    bool inlines_tables = true;  // ddb.inline_functions
   };
 
   /// What the last portal made of `columns`, for the next one with the same formats and types.

@@ -167,8 +167,21 @@ std::string RelationDefiner::create(const CreateCommand& command, std::span<cons
   if (several) execute(command.after);
   if (several && own) commit();
   if (!there) note_at_commit(head, command.at_commit);
+  if (head.tag == "CREATE INDEX" && !head.object.empty()) tell_if_unsearched(head.object.back());
   for (const std::string& implied : command.notices) notice(Severity::debug, "00000", implied);
   return tag;
+}
+
+void RelationDefiner::tell_if_unsearched(const std::string& name) {
+  const auto present = schema();
+  const sql::Table* const table = present->find_table_of_index(name);
+  for (const sql::Index& index : table != nullptr ? std::span{table->indexes} : std::span<const sql::Index>{}) {
+    if (!sql::same_name(index.name, name) || index.tokens != sql::Tokens::none) continue;
+    const std::string& method = descriptor_of(index).words.method;
+    if (!index.has_entries()) notice(fmt::format("no query will search index \"{}\": see ddb-planner(7)", index.identity.name));
+    else if (method == "gin" || method == "gist" || method == "spgist")
+      notice(fmt::format("index \"{}\" serves only = and <, as a btree does: see ddb-planner(7)", index.identity.name));
+  }
 }
 
 std::string RelationDefiner::run_create(const Statement& statement, std::span<const sql::Parameter> parameters, bool alone) {

@@ -21,6 +21,7 @@ class RelationDefiner : public Definer {
   std::string run_create(const Statement& statement, std::span<const sql::Parameter> parameters, bool alone);
   std::string create_as(const CreateAsCommand& command, std::span<const sql::Parameter> parameters,
                         std::span<const uint32_t> parameter_types, bool alone);
+  void tell_if_unsearched(const std::string& name);
   /// CREATE INDEX in SQLite's words; false: it is about no partition.
   bool index_partition(const std::string& create);
   std::string rename_index(const RenameIndexCommand& command, bool alone);

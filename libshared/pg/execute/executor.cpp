@@ -10,6 +10,7 @@
 #include "pg/define/refusals.hpp"
 #include "pg/execute/modifying_ctes.hpp"
 #include "pg/execute/row_calls.hpp"
+#include "pg/execute/shown_plan.hpp"
 #include "pg/execute/statement_traits.hpp"
 #include "pg/parse/parameters.hpp"
 #include "sql/rewrite/rewriter.hpp"
@@ -37,32 +38,6 @@ std::string tag_of(const sql::StatementResult& result) {
     default: return result.tag;
   }
 }
-
-/// A plan's steps as lines of one column, each behind an arrow below the one that it belongs to.
-class PlanLines final : public sql::RowSink {
- public:
-  explicit PlanLines(sql::RowSink& lines) : lines_{lines} {}
-  Result<void> columns(std::span<const sql::ColumnInfo>) override {
-    const sql::ColumnInfo column{"QUERY PLAN", "text"};
-    return lines_.columns({&column, 1});
-  }
-  Result<void> row(std::span<const sql::ValueView> step) override {
-    DDB_ASSERT(step.size() >= 4);  // id, parent, unused, detail
-    const auto* const id = std::get_if<int64_t>(&step[0]);
-    const auto* const parent = std::get_if<int64_t>(&step[1]);
-    const auto* const detail = std::get_if<std::string_view>(&step[3]);
-    if (id == nullptr || parent == nullptr || detail == nullptr) return {};
-    const auto above = depths_.find(*parent);
-    const size_t depth = depths_[*id] = above == depths_.end() ? 0 : above->second + 1;
-    const std::string line = (depth == 0 ? "" : std::string(depth * 6 - 4, ' ') + "->  ") + std::string{*detail};
-    const sql::ValueView value = std::string_view{line};
-    return lines_.row({&value, 1});
-  }
-
- private:
-  sql::RowSink& lines_;
-  std::map<int64_t, size_t> depths_;  // by the step's id
-};
 
 class WithoutLastColumn final : public sql::RowSink {
  public:
@@ -208,9 +183,12 @@ SqlResult<sql::StatementResult> Executor::execute_sql(const Statement& statement
       return sql::StatementResult{.kind = statement.kind, .tag = "SELECT", .rows = rows.sent()};
     }
     if (!explains) return connection_->execute(statement.sql(), parameters, rows, options, parsed.get());
-    if (!statement.written.shows_plan) return execute_change(statement.sql(), parameters, rows, options);
-    PlanLines lines{rows};
-    return execute_change(statement.sql(), parameters, lines, options);
+    const queries::PlanFormat format = statement.written.plan_format;
+    if (format == queries::PlanFormat::none) return execute_change(statement.sql(), parameters, rows, options);
+    ShownPlan plan{format};
+    auto explained = execute_change(statement.sql(), parameters, plan, options);
+    if (auto sent = explained ? plan.send(rows) : Result<void>{}; !sent) return std::unexpected(sql::to_sql_error(sent.error()));
+    return explained;
   }();
   if (!result) result.error() = told(statement, std::move(result.error()));
   if (auto restored = of_caller ? switches_.tell_session(*of_caller) : SqlResult<void>{}; !restored && result)

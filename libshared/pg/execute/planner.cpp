@@ -4,11 +4,13 @@
 
 #include "pg/catalog/catalog.hpp"
 #include "pg/define/checked_change.hpp"
+#include "pg/define/exact_names.hpp"
 #include "pg/define/partition.hpp"
 #include "pg/execute/dump_load.hpp"
 #include "pg/execute/modifying_ctes.hpp"
 #include "pg/execute/read_statement.hpp"
 #include "pg/execute/setting_commands.hpp"
+#include "pg/execute/shown_plan.hpp"
 #include "pg/execute/statement_traits.hpp"
 #include "pg/execute/temporary_views.hpp"
 #include "pg/execute/unpopulated.hpp"
@@ -48,10 +50,19 @@ bool has_same_result_types(const Statement& before, const Statement& now) {
 
 /// Both are described. The portal compares their columns too, but a change that is alone has committed by then.
 bool has_same_columns(const Statement& before, const Statement& now) {
-  const auto same = [](const sql::ColumnInfo& a, const sql::ColumnInfo& b) {
-    return a.name == b.name && a.declared_type == b.declared_type;
-  };
-  return !before.columns || before.columns->empty() || !now.columns || std::ranges::equal(*before.columns, *now.columns, same);
+  if (!before.columns || before.columns->empty() || !now.columns) return true;
+  if (before.columns->size() != now.columns->size()) return false;
+  const auto &was_typed = before.written.columns, &is_typed = now.written.columns;
+  const bool are_typed = was_typed.size() == now.columns->size() && is_typed.size() == now.columns->size();
+  for (size_t i = 0; i < now.columns->size(); ++i) {
+    const sql::ColumnInfo &was = (*before.columns)[i], &is = (*now.columns)[i];
+    // The column of a function has a declared type only while its query is inlined and selects a stored one.
+    const bool is_told_alike = are_typed && was_typed[i].kind.type != oid::unknown && was_typed[i].name == is_typed[i].name &&
+                               was_typed[i].kind.type == is_typed[i].kind.type &&
+                               was_typed[i].kind.modifier == is_typed[i].kind.modifier;
+    if (!is_told_alike && (was.name != is.name || was.declared_type != is.declared_type)) return false;
+  }
+  return true;
 }
 
 bool takes_unsealed_marks(sql::Session& session) {
@@ -78,7 +89,8 @@ Reading Planner::reading_of(const sql::Schema& schema, std::string_view text, st
           .escapes = !state_.settings.parsed().standard_strings,
           .strictness = state_.settings.strictness(),
           .rights = rights_in(state_.environment, schema, state_.environment.role),
-          .database = state_.environment.database};
+          .database = state_.environment.database,
+          .check_body = state_.settings.parsed().inlines_tables ? check_exact_names : nullptr};
 }
 
 SqlResult<std::shared_ptr<Statement>> Planner::read_own(std::string_view text) {
@@ -259,7 +271,8 @@ SqlResult<void> Planner::describe(Statement& statement) {
   statement.columns = std::move(description->columns);
   if (is_silent_call(statement) || statement.written.merge) statement.columns->clear();
   statement.described.reset();
-  if (statement.written.shows_plan) statement.columns = std::vector{sql::ColumnInfo{"QUERY PLAN", "text"}};
+  if (const auto format = statement.written.plan_format; format != queries::PlanFormat::none)
+    statement.columns = std::vector{plan_column(format)};
   // Parts of WITH that change rows were left out, with their parameters, or these have other numbers.
   statement.parameter_types.resize(sql == statement.sql()           ? description->parameters.size()
                                    : statement.has_modifying_ctes() ? statement.written.parameter_count
@@ -304,6 +317,7 @@ SqlResult<std::shared_ptr<Statement>> Planner::planned(std::string_view text, st
   if (!statement.is_sql() || schemas_.search_path(*present)) statement.origin.path = state_.settings.get("search_path");
   statement.origin.styles = state_.settings.zone().styles();
   statement.origin.strictness = state_.settings.strictness();
+  statement.origin.inlines_tables = state_.settings.parsed().inlines_tables;
   statement.parameter_types = std::move(types);
   if (auto runs = may_run(statement); !runs) return std::unexpected(runs.error());
   if (auto described = describe(statement); !described) return std::unexpected(described.error());
@@ -321,7 +335,7 @@ SqlResult<std::shared_ptr<Statement>> Planner::statement_to_run(const std::strin
     return kept;
   if (auto known = look_for(kept->text); !known) return std::unexpected(known.error());
   if (origin.schema.lock() == schemas_.with_temporaries() && origin.styles == state_.settings.zone().styles() &&
-      origin.strictness == state_.settings.strictness() &&
+      origin.strictness == state_.settings.strictness() && origin.inlines_tables == state_.settings.parsed().inlines_tables &&
       (!origin.path || (origin.role == state_.environment.role && origin.path == state_.settings.get("search_path"))))
     return kept;
   auto again = planned(kept->text, origin.types);
@@ -330,7 +344,8 @@ SqlResult<std::shared_ptr<Statement>> Planner::statement_to_run(const std::strin
   if (!again) return again;
   if ((!kept->types.empty() && !has_same_result_types(*kept, **again)) || !has_same_columns(*kept, **again))
     return sql::refuse(Error{SqlState::feature_not_supported, "cached plan must not change result type"}.with(Cause::stale_plan));
-  (*again)->columns = kept->columns, (*again)->types = kept->types;
+  if (!(*again)->columns || !kept->columns || kept->columns->empty()) (*again)->columns = kept->columns;
+  (*again)->types = kept->types;
   return **found = *std::move(again);
 }
 

@@ -129,7 +129,13 @@ SqlResult<codec::Value> to_tid(const Call& call, std::string_view text) {
 
 Array array(const Call& call) { return call.texts(0); }
 /// ARRAY[ARRAY[1, 2], ARRAY[3, 4]]
-std::string array_of_arrays(const Call& call) { return nested_array_text(call.texts(0)); }
+SqlResult<std::string> array_of_arrays(const Call& call) {
+  const Array parts = call.texts(0);
+  const auto is_empty = [](const std::optional<std::string>& part) { return !part || *part == "{}"; };
+  if (std::ranges::all_of(parts, is_empty)) return "{}";
+  if (std::ranges::none_of(parts, is_empty)) return nested_array_text(parts);
+  return refuse("2202E", "multidimensional arrays must have array expressions with matching dimensions");
+}
 /// Quotes double at each level of ROW(ROW(...)): thirty levels would take gigabytes.
 SqlResult<std::string> record(const Call& call) {
   constexpr size_t longest = 64 << 20;

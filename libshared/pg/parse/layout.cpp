@@ -71,6 +71,9 @@ ExplainLayout ExplainLayout::of(const SourceText& source) {
       if (cursor.accept({"ANALYZE", "ANALYSE"})) {
         const std::string value = sql::to_lower(source.name_at(cursor.token()));
         out.runs = value != "false" && value != "off" && value != "0";
+      } else if (cursor.accept({"FORMAT"})) {
+        const std::string format = sql::to_lower(source.name_at(cursor.token()));
+        out.as_json = format == "json" || format == "'json'";
       }
       cursor.take_until({",", ")"});
     } while (cursor.accept({","}));

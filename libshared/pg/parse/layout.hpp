@@ -41,6 +41,7 @@ struct ExplainLayout {
   Output output = Output::postgres;
   bool runs = false;  // ANALYZE
   size_t statement = 0;
+  bool as_json = false;
 
   static ExplainLayout of(const SourceText& source);
 };

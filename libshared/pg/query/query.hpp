@@ -23,6 +23,9 @@
 
 namespace ddb::pg::queries {
 
+/// How PostgreSQL's EXPLAIN shows the rows that SQLite's gives. none: as they are, or it is another statement.
+enum class PlanFormat : uint8_t { none, lines, json, json_of_run };
+
 struct Written {
   /// What a tree tells of its statement.
   struct Head {
@@ -45,7 +48,7 @@ struct Written {
   std::map<size_t, std::string> stars = {};
   bool is_call = false;     // CALL: it has no rows if `columns` is empty
   bool may_commit = false;  // its procedure may end the transaction
-  bool shows_plan = false;  // PostgreSQL's EXPLAIN, whose rows are lines of text
+  PlanFormat plan_format = PlanFormat::none;
   bool gives_keys = false;  // for sql::StatementOptions
   bool by_tree = true;      // else SQLite reads it as the client wrote it
 

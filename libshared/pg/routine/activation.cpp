@@ -147,7 +147,7 @@ Values& Activation::values() {
 
 /// `site`: the address of the text, or of what stands for it. `scope`: the call's own, or that of a Predictor.
 std::shared_ptr<const Compiled> Activation::compiled(const void* site, std::string_view text, const Scope& scope, size_t rows_max,
-                                                     bool is_expression) {
+                                                     bool is_expression, std::optional<size_t> target) {
   constexpr size_t variants_max = 64;  // a trigger's function may serve many tables
   Values& known = values();
   Cache& cache = *caches_.back();
@@ -157,8 +157,8 @@ std::shared_ptr<const Compiled> Activation::compiled(const void* site, std::stri
   for (const auto& variant : cache.sites[site].guessed)
     if (is_guess && variant->fits(scope)) return variant;
   const Routine* const routine = owner_ == function_ ? &routine_ : nullptr;  // a trigger's WHEN is no part of it
-  auto made =
-      Compiled::of(text, scope, {function_->space, function_->block->conflicts, rows_max, is_expression, routine}, known, host_);
+  const Compiled::Options options{function_->space, function_->block->conflicts, rows_max, is_expression, routine, target};
+  auto made = Compiled::of(text, scope, options, known, host_);
   Cache::Site& kept = cache.sites[site];
   auto& variants = is_guess ? kept.guessed : kept.variants;
   if (variants.size() == variants_max) variants.clear();
@@ -179,7 +179,7 @@ void Activation::announce(const Statement& statement, std::span<const sql::Param
   Predictor{*prefetcher, scope_, found_, values(), function_->space, compile}.predict(*position_);
 }
 
-Rows Activation::execute(const Compiled& statement, const Scope& scope, size_t kept) {
+Rows Activation::execute(const Compiled& statement, const Scope& scope, size_t kept, std::optional<size_t>* changed) {
   const sql::StatementKind kind = statement.statement->kind;
   const char* const verb = kind == sql::StatementKind::insert   ? "INSERT"
                            : kind == sql::StatementKind::update ? "UPDATE"
@@ -191,7 +191,7 @@ Rows Activation::execute(const Compiled& statement, const Scope& scope, size_t k
       stop("0A000", "COMMIT and ROLLBACK are not allowed in SQL routines or EXECUTE");
     if (!routine_.procedure && !routine_.name.empty()) stop("2D000", "invalid transaction termination");
   }
-  const std::vector<sql::Parameter> parameters = statement.parameters(scope);
+  const std::vector<sql::Parameter> parameters = statement.parameters(scope, changed);
   if (statement.may_use_rows) announce(*statement.statement, parameters);
   return rows_of(host_, *statement.statement, parameters, statement.columns, kept);
 }
@@ -216,10 +216,15 @@ OpenCursor Activation::query(const BlockStep& step, size_t rows_max, size_t kept
 }
 
 Datum Activation::evaluate(const std::string& expression) {
-  const auto statement = compiled(&expression, expression, scope_, 0, true);
-  if (const auto& slot = statement->sole)
-    return slot->field ? values().unpacked(scope_.value_at(*slot), scope_.kind_at(*slot)) : scope_[slot->variable].datum;
-  Rows result = execute(*statement, scope_, 2);
+  return evaluate(*compiled(&expression, expression, scope_, 0, true));
+}
+
+/// `changed`: as for Compiled::parameters().
+Datum Activation::evaluate(const Compiled& expression, std::optional<size_t>* changed) {
+  if (const auto& slot = expression.sole)
+    return slot->field ? values().unpacked(scope_.value_at(*slot), scope_.kind_at(*slot))
+                       : std::as_const(scope_)[slot->variable].datum;
+  Rows result = execute(expression, scope_, 2, changed);
   if (result.columns->size() != 1) stop("42601", fmt::format("query returned {} columns", result.columns->size()));
   if (result.rows.size() > 1) stop("21000", "query returned more than one row");
   return values().unpacked(result.rows.empty() ? Value{} : std::move(result.rows[0][0]), result.columns->front().kind);
@@ -264,6 +269,17 @@ void Activation::declare(const Block::Variable& variable, std::string_view label
   if (!variable.value.empty() || !scope_[slot].type.domain.empty())
     assign({slot}, variable.value.empty() ? Datum{{.type = oid::text}} : std::move(value));
   scope_[slot].declaration = &variable;
+}
+
+void Activation::assign(const BlockStep& step) {
+  const std::string& name = step.into.front();
+  const auto variable = name.contains('.') ? std::nullopt : scope_.find({&name, 1});
+  const auto target = variable && !scope_.is_constant(variable->variable) ? std::optional{variable->variable} : std::nullopt;
+  std::optional<size_t> changed;
+  Datum value = evaluate(*compiled(&step.text, step.text, scope_, 0, true, target), &changed);
+  if (!changed || value.is_null()) return assign(variable ? *variable : scope_.named(name), std::move(value));
+  const Datum one = values().converted(std::move(value), scope_.type_at(*target));
+  scope_.set_element(*target, *changed, array_of(std::get<std::string>(one.value)).at(0));
 }
 
 void Activation::assign(Slot slot, Datum datum) {
@@ -339,11 +355,7 @@ Activation::Flow Activation::run(const BlockStep& step) {
   switch (step.kind) {
     case Step::statement:
     case Step::perform: statement(step); break;
-    case Step::assign: {
-      Datum value = evaluate(step.text);
-      assign(scope_.named(step.into.front()), std::move(value));
-      break;
-    }
+    case Step::assign: assign(step); break;
     case Step::choose:
       for (const Branch& branch : step.branches)
         if (holds(branch.condition)) return run(branch.steps);

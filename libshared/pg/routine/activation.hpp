@@ -32,11 +32,12 @@ class Activation {
 
   Values& values();
   std::shared_ptr<const Compiled> compiled(const void* site, std::string_view text, const Scope& scope, size_t rows_max,
-                                           bool is_expression);
+                                           bool is_expression, std::optional<size_t> target = {});
   void announce(const Statement& statement, std::span<const sql::Parameter> parameters);
-  Rows execute(const Compiled& statement, const Scope& scope, size_t kept);
+  Rows execute(const Compiled& statement, const Scope& scope, size_t kept, std::optional<size_t>* changed = nullptr);
   /// The rows of a step's query, which may be dynamic. `rows_max`: zero for all.
   OpenCursor query(const BlockStep& step, size_t rows_max = 0, size_t kept = SIZE_MAX);
+  Datum evaluate(const Compiled& expression, std::optional<size_t>* changed = nullptr);
   Datum evaluate(const std::string& expression);
   Value evaluate(const std::string& expression, uint32_t type);
   std::optional<std::string> text_of(const std::string& expression);
@@ -45,6 +46,7 @@ class Activation {
   size_t declare(std::string name, std::string_view label, Kind type);
   void declare(const Block::Variable& variable, std::string_view label);
   void declare_rows(const Cache::Trigger& trigger, const sql::Firing& firing);
+  void assign(const BlockStep& step);
   void assign(Slot slot, Datum datum);
   void assign(const std::vector<std::string>& into, const Columns& columns, const std::vector<Value>* row);
   void set_found(bool found) { scope_[found_].datum.value = int64_t{found}; }

@@ -20,7 +20,7 @@ const std::string& ClientHost::settings() {
   if (std::exchange(version_, state_.settings.version()) != state_.settings.version()) {
     path_and_zone_.clear();
     for (const char* name : {"search_path", "TimeZone", "DateStyle", "IntervalStyle", "bytea_output", "extra_float_digits",
-                             "ddb.strict", "standard_conforming_strings"})
+                             "ddb.strict", "ddb.inline_functions", "standard_conforming_strings"})
       (path_and_zone_ += *state_.settings.get(name)) += '\n';
   }
   return settings_.assign(path_and_zone_).append(state_.environment.user);

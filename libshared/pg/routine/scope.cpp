@@ -8,6 +8,7 @@
 #include "pg/define/shown_routine.hpp"
 #include "pg/parse/layout.hpp"
 #include "pg/query/tree/build.hpp"
+#include "pg/routine/array_uses.hpp"
 #include "pg/translate/qualified_names.hpp"
 #include "pg/translate/query_reader.hpp"
 #include "pg/type/list_text.hpp"
@@ -22,7 +23,7 @@ namespace {
 /// Makes parameters of the variables that a statement names.
 class Binder final : public queries::Variables {
  public:
-  Binder(const Scope& scope, Compiled& compiled) : scope_{scope}, compiled_{compiled} {}
+  Binder(const Scope& scope, Compiled& compiled) : arrays{compiled}, scope_{scope}, compiled_{compiled} {}
 
   std::optional<queries::Value> find(std::span<const std::string> names, size_t offset) override {
     const auto slot = scope_.find(names);
@@ -36,6 +37,7 @@ class Binder final : public queries::Variables {
     queries::Value out = !is_whole        ? parameter(*slot)
                          : fields.empty() ? queries::null_value(variable.datum.kind)
                                           : node(queries::Op::row, variable.datum.kind, fields);
+    if (!is_whole) arrays.note_name(out);
     if (!fields.empty()) out.form = queries::Form::whole, out.kind.nullable = variable.datum.is_null();
     std::string said = is_whole ? "" : fmt::format("${}", out.number);
     for (const queries::Value& field : fields) append(said, fmt::format("${}", field.number));
@@ -50,6 +52,10 @@ class Binder final : public queries::Variables {
     return with_kind(parameter(scope_.rows_of(*found)), found->kind);
   }
 
+  queries::Value simplified(queries::Value value) override {
+    return finds_array_parts ? arrays.simplified(std::move(value)) : std::move(value);
+  }
+
   /// The text with parameters in place of the variables, for what is read again while it runs.
   std::string with_parameters(std::string_view text) const {
     if (reads_table_) stop("0A000", "a transition table is not supported in CREATE TABLE AS or beside FOR UPDATE");
@@ -58,6 +64,9 @@ class Binder final : public queries::Variables {
       edits.replace(offset, token_behind(text, offset, 2 * use.first - 1), use.second + " ");
     return edits.apply();
   }
+
+  ArrayUseFinder arrays;
+  bool finds_array_parts = true;  // they add parameters, which a text that is read again lacks
 
  private:
   queries::Value parameter(Slot slot) {
@@ -73,7 +82,28 @@ class Binder final : public queries::Variables {
   std::map<size_t, std::pair<size_t, std::string>> uses_;  // by offset: the number of names, and what stands for them
 };
 
+/// True for SELECT and one expression, without any other clause.
+bool is_sole_expression(std::string_view query) {
+  const auto tree = Tree::of(query);
+  const auto is_result = [](const Node& one) {
+    return one.member() == "targetList" || one.member() == "limitOption" || one.member() == "op";
+  };
+  return tree && tree->root()["targetList"].size() == 1 && std::ranges::all_of(tree->root(), is_result);
+}
+
 }  // namespace
+
+Variable& Scope::operator[](size_t slot) {
+  Variable& variable = all_[slot];
+  variable.elements.print_into(variable.datum.value);
+  variable.elements = {};
+  return variable;
+}
+
+const Variable& Scope::operator[](size_t slot) const {
+  all_[slot].elements.print_into(all_[slot].datum.value);
+  return all_[slot];
+}
 
 /// No name of a client's has a zero byte.
 void Scope::add_table(const NamedKind& table, Value rows) {
@@ -127,7 +157,7 @@ const Kind& Scope::kind_at(Slot slot) const {
 }
 
 const Value& Scope::value_at(Slot slot) const {
-  const Datum& datum = all_[slot.variable].datum;
+  const Datum& datum = (*this)[slot.variable].datum;
   return slot.field ? datum.fields[*slot.field] : datum.value;
 }
 
@@ -149,6 +179,7 @@ std::shared_ptr<const Compiled> Compiled::of(std::string_view text, const Scope&
   Binder binder{scope, *out};
   binder.conflicts = options.conflicts, binder.rows_max = options.rows_max;
   const size_t query = options.is_expression ? 0 : query_within(text);
+  binder.finds_array_parts = query == 0;
   std::string said = (options.is_expression ? "SELECT " : "") + std::string{text.substr(query)};
   // The names in a trigger's WHEN, in RETURN and in BEGIN ATOMIC were resolved when they were stored.
   // So neither the caller's search path nor its rights on schemas count.
@@ -170,6 +201,11 @@ std::shared_ptr<const Compiled> Compiled::of(std::string_view text, const Scope&
     for (const Slot slot : out->slots) types.push_back(scope.kind_at(slot).type);
     reading.text = plain, reading.variables = nullptr, reading.parameters = types;
     statement = host.read(reading);
+    out->array_uses.clear();
+  } else {
+    const bool sets_array = options.target && queries::is_array(scope.type_at(*options.target).type) &&
+                            scope.type_at(*options.target).domain.empty() && is_sole_expression(said);
+    binder.arrays.finish(sets_array ? options.target : std::nullopt);
   }
   out->statement = must(std::move(statement));
   if (auto path = values.reading({}).path; path != reading.path) {
@@ -194,15 +230,23 @@ bool Compiled::fits(const Scope& scope) const {
   const auto is_same = [](const NamedKind& a, const NamedKind& b) { return a.name == b.name && a.kind.fields == b.kind.fields; };
   if (!std::ranges::equal(tables, scope.tables(), is_same)) return false;
   return std::ranges::all_of(guards, [&](const Guard& guard) {
-    const Datum& datum = scope[guard.variable].datum;
-    return is_same_kind(datum.kind, guard.kind) && guard.is_null.value_or(datum.is_null()) == datum.is_null();
+    return is_same_kind(scope.kind_at({guard.variable}), guard.kind) &&
+           (!guard.is_null || *guard.is_null == scope[guard.variable].datum.is_null());
   });
 }
 
-std::vector<sql::Parameter> Compiled::parameters(const Scope& scope) const {
+std::vector<sql::Parameter> Compiled::parameters(const Scope& scope, std::optional<size_t>* changed) const {
   std::vector<sql::Parameter> out;
   out.reserve(slots.size());
-  for (const Slot slot : slots) out.push_back({{}, scope.value_at(slot)});
+  for (const Slot slot : slots) {
+    const auto use = array_uses.find(out.size());
+    out.push_back({{}, use == array_uses.end() ? scope.value_at(slot) : value_for_use(use->second, scope, slot.variable, out)});
+  }
+  for (const auto& [place, use] : array_uses) {  // its subscript may be a later parameter
+    if (use.part != ArrayUse::Part::changed) continue;
+    if (changed != nullptr) *changed = changed_place(use, scope.elements(slots[place].variable), out);
+    out[place].value = changed != nullptr && *changed ? Value{std::string{"{}"}} : scope.value_at(slots[place]);
+  }
   return out;
 }
 

@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <map>
+#include <memory>
 
 #include "base/cause.hpp"
 #include "pg/parse/escaped_strings.hpp"
@@ -13,6 +15,7 @@
 #include "pg/parse/respelling.hpp"
 #include "pg/parse/scan.hpp"
 #include "pg/parse/source_editor.hpp"
+#include "pg/query/bind/variables.hpp"
 #include "pg/query/tree/complexity.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/translate/binding.hpp"
@@ -149,6 +152,7 @@ class QueryReader {
                 [&reading](std::string_view expression, const sql::Table& table) {
                   return Draft{"SELECT " + words_of_expression(expression, table)}.parsed(reading.schema);
                 },
+            .query_of_body = body_reader(reading),
             .describe =
                 [&reading](const queries::Select& query) {
                   const std::vector<sql::ColumnInfo> none;
@@ -167,10 +171,37 @@ class QueryReader {
  private:
   SqlResult<Written> read(const Reading& reading, bool view = false) { return read(reading, Tree::of(reading.text), view); }
 
+  /// For queries::Context::query_of_body.
+  std::function<std::shared_ptr<const Tree>(const queries::Callee&)> body_reader(const Reading& caller) {
+    struct StatementCount {  // decoded() keeps one cache for each type
+      size_t value;
+    };
+    if (caller.check_body == nullptr) return {};
+    return [this, &caller](const queries::Callee& callee) {
+      const auto count = decoded(callee.body, [&] { return StatementCount{split(callee.body).size()}; });
+      const auto tree = count.value == 1 ? queries::kept_tree(callee.body) : nullptr;
+      Reading reading = caller;
+      reading.text = callee.body;
+      ++bodies_;
+      return tree != nullptr && caller.check_body(tree->root(), reading) ? tree : nullptr;
+    };
+  }
+
   /// `tree`: of the draft.
   SqlResult<Written> write(const Reading& reading, Draft& draft, SqlResult<Tree> tree, bool view) {
     if (!tree) return draft.placed(tree.error());
-    auto written = queries::write_statement(tree->root(), draft.text().size(), context(reading, view));
+    const size_t bodies = bodies_;
+    queries::Context given = context(reading, view);
+    auto written = queries::write_statement(tree->root(), draft.text().size(), given);
+    // A body may make the statement too deep for SQLite, or need a form of LATERAL that the rewrites lack. A call has no such limits.
+    constexpr size_t shallow_bytes_max = 250;  // too short to reach any of SQLite's limits
+    const auto fits = [&] {
+      return written->sql.size() <= shallow_bytes_max || !reading.describe || reading.describe(written->sql);
+    };
+    if (bodies_ > bodies && (!written || !fits())) {
+      given.query_of_body = {};
+      written = queries::write_statement(tree->root(), draft.text().size(), given);
+    }
     if (!written) return draft.placed(std::move(written.error().error));
     if (view && depth_ == 0) listed_ = with_stars_listed({reading.text, draft}, tree->root(), written->stars);
     return *std::move(written);
@@ -237,8 +268,13 @@ class QueryReader {
     if (columns) return with_converted_values(*std::move(written), reading.schema);
     // The session knows what a role may see, and what is wrong with a view.
     SqlError& other = columns.error();
-    const bool tells_more = other.sqlstate == "42501" || error.sqlstate == "42P17" ||
-                            (other.sqlstate != error.sqlstate && (!parsed || other.sqlstate == "42P01"));
+    // To SQLite, a user's function in FROM is a missing table.
+    const sql::ParsedStatement s = sql::parse_statement(written->sql);
+    const auto is_called = [&](const sql::RelationName& one) { return s.symbol(one.token + 1, "("); };
+    const bool misses_table = other.sqlstate == "42P01" && !(parsed && error.sqlstate.starts_with("427") &&
+                                                             std::ranges::any_of(sql::relation_names(s), is_called));
+    const bool tells_more =
+        other.sqlstate == "42501" || error.sqlstate == "42P17" || (other.sqlstate != error.sqlstate && (!parsed || misses_table));
     if (other.position) other.position->offset = place_in(reading.text, written->sql, other.position->offset);
     return std::unexpected(std::move(tells_more ? other : error));
   }
@@ -246,7 +282,8 @@ class QueryReader {
   /// Its readers want a plan; SQLite's EXPLAIN alone lists the steps of its machine.
   SqlResult<Written> explained(const Reading& reading) {
     using Output = ExplainLayout::Output;
-    const auto [output, runs, statement] = ExplainLayout::of(SourceText{reading.text});
+    using queries::PlanFormat;
+    const auto [output, runs, statement, as_json] = ExplainLayout::of(SourceText{reading.text});
     Reading inner = reading;
     inner.text.remove_prefix(statement);
     if (const auto tree = is_query(inner.text) ? std::unexpected(SqlError{}) : Tree::of(inner.text);
@@ -259,7 +296,8 @@ class QueryReader {
     if (!written) return written;
     const sql::StatementKind kind = written->head ? written->head->kind : sql::parse_statement(written->sql).head.kind;
     written->effects.writes = runs && (written->effects.writes || kind != sql::StatementKind::select);
-    written->shows_plan = !runs && output == Output::postgres;
+    if (as_json) written->plan_format = runs ? PlanFormat::json_of_run : PlanFormat::json;
+    else if (!runs && output == Output::postgres) written->plan_format = PlanFormat::lines;
     written->head = {.kind = sql::StatementKind::explain};
     written->sql.insert(0, runs ? "EXPLAIN ROUTE ANALYZE " : output == Output::route ? "EXPLAIN ROUTE " : "EXPLAIN QUERY PLAN ");
     written->columns.clear();
@@ -365,6 +403,7 @@ class QueryReader {
   std::map<uint64_t, queries::ViewLocks> locks_;
   std::optional<std::string> listed_;  // the text of the outermost view without its stars, if that has a tree
   size_t depth_ = 0;                   // of views
+  size_t bodies_ = 0;                  // of functions, which the binder has asked for
   bool keeps_trees_ = false;
   queries::StackGauge stack_;
 };

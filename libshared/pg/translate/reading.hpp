@@ -47,6 +47,8 @@ struct Reading {
   sql::Rights rights = {};                    // of the role, for the privileges on schemas
   std::string_view database = {};             // its name; empty: unknown
   bool spells_casts = false;                  // binding writes the implicit casts of arguments into calls of users' functions
+  /// Checks the names in the body of a function that returns a table, which is then inlined. nullptr: none is.
+  SqlResult<void> (*check_body)(const Node& root, const Reading& reading) = nullptr;
   /// Receives Statement::identities; nullptr: nobody wants them.
   sql::StatedIdentities* identities = nullptr;
 

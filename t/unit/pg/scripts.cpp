@@ -81,6 +81,15 @@ TEST_CASE("script: changes of views have the owner's rights, and barriers hide r
 TEST_CASE("script: a locale, and collations of users") { run_script("collations"); }
 TEST_CASE("script: cursors go backwards, and name rows to change") { run_script("cursors"); }
 TEST_CASE("script: ON COMMIT follows its table through renames, drops and savepoints") { run_script("on-commit"); }
+TEST_CASE("script: functions that return tables, inlined and called") {
+  run_script("inlined-tables");
+  run_script("inlined-tables", {.first = "SET ddb.inline_functions = off"});
+}
+TEST_CASE("script: single elements of PL/pgSQL's arrays") { run_script("array-elements"); }
+TEST_CASE("script: outer joins of subqueries") {
+  run_script("full-joins");
+  run_script("full-joins", {.first = "SET ddb.batches = force"});
+}
 TEST_CASE("script: CREATE OPERATOR") { run_script("operators"); }
 TEST_CASE("script: CREATE AGGREGATE") { run_script("aggregates"); }
 TEST_CASE("script: GRANT and REVOKE of EXECUTE") { run_script("execute"); }

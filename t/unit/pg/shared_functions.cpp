@@ -58,7 +58,7 @@ TEST_CASE("stored expressions: only those that SQLite would compute otherwise ta
       "d date CHECK (d > '2020-01-01'), j jsonb CHECK (jsonb_typeof(j) = 'object'), "
       "whole text GENERATED ALWAYS AS (s || ' ' || coalesce(s, '')) STORED, "
       "CHECK ((s)::text = ANY ((ARRAY['a'::character varying, 'b'::character varying])::text[])));"
-      "CREATE INDEX ON t (md5(s)) WHERE a IS NOT NULL AND s IS DISTINCT FROM 'x'"));
+      "CREATE UNIQUE INDEX ON t (md5(s)) WHERE a IS NOT NULL AND s IS DISTINCT FROM 'x'"));
   CAPTURE(rows(talk, "SELECT sql FROM sqlite_master"));
   CHECK(level_now(talk) < 9);
   CHECK(rows(talk, "SELECT * FROM ddb_outdated_expressions") == "");

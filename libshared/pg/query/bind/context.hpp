@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -34,6 +35,8 @@ class Variables {
   virtual std::optional<Value> find(std::span<const std::string> names, size_t offset) = 0;
   /// A trigger's transition table, as the handle of its LentRows, with the kind of one row. nullopt: there is none of this name.
   virtual std::optional<Value> table(std::string_view /*name*/) { return std::nullopt; }
+  /// Sees each expression of the text after its operands, and may return one that is cheaper to run.
+  virtual Value simplified(Value value) { return value; }
 
   Conflicts conflicts = Conflicts::error;
   bool is_bound = true;              // the names of the text were resolved when it was stored; false of a body in quotes
@@ -71,6 +74,9 @@ struct Context {
   std::function<ViewLocks(const sql::View&)> locks_of_view = {};                // the same; with those of the views below it
   /// Returns SELECT and an expression of an index of this table, as its maker wrote it.
   std::function<SqlResult<Tree>(std::string_view stored, const sql::Table&)> query_of_expression = {};
+  /// Returns the tree of a function's body if its names pass the checks that the statement's have passed, or else nullptr.
+  /// Empty: no function that returns a table is inlined.
+  std::function<std::shared_ptr<const Tree>(const Callee&)> query_of_body = {};
   /// Returns the columns of a rewritten query, or none if SQLite refuses it. Without this, only the schema and the table of functions tell what there is.
   std::function<std::vector<sql::ColumnInfo>(const Select&)> describe = {};
   std::function<std::vector<Callee>(const Node& names)> routines = {};  // users' functions that this name may mean

@@ -26,7 +26,7 @@ From with_locks(From from, const std::function<bool(const From&)>& applies) {
   if (from.shape == From::Shape::join) {
     from.left = std::make_shared<const From>(with_locks(*from.left, applies));
     from.right = std::make_shared<const From>(with_locks(*from.right, applies));
-  } else if (applies(from)) {
+  } else if (!from.is_body && applies(from)) {
     from.is_locked = true;
     if (!from.query) return from;
     Select inner = *from.query;

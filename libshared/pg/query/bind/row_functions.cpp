@@ -10,6 +10,7 @@
 #include "pg/query/bind/containers.hpp"
 #include "pg/query/bind/conversions.hpp"
 #include "pg/query/bind/declared_types.hpp"
+#include "pg/query/bind/inlined_tables.hpp"
 #include "pg/query/bind/overloads.hpp"
 #include "pg/query/bind/resolutions.hpp"
 #include "pg/query/bind/result_name.hpp"
@@ -78,10 +79,23 @@ class FunctionSource {
     from_.id = source_.id = binder_.aliases.add(source_.name);
     for (const Node& item : range_["functions"]) add_call(item.at(0), range_["coldeflist"] ? range_["coldeflist"] : item.at(1));
     if (from_.ordinality) source_.add("ordinality", {.type = oid::int8, .nullable = false});
-    return std::move(from_);
+    const bool is_one_call = from_.shape == From::Shape::calls && from_.arguments.size() == 1 && !from_.ordinality;
+    auto body = is_one_call ? inlined_table(binder_, from_.arguments.front(), source_.columns) : std::nullopt;
+    return body ? subquery_of(*std::move(body)) : std::move(from_);
   }
 
  private:
+  From subquery_of(Select body) {
+    source_.columns.clear();
+    for (size_t i = 0; const std::string& name : body.names()) {
+      const Target& target = body.targets[i++];
+      source_.add(target.name, target.value.kind, name);
+    }
+    From out = subquery_source(std::move(body), source_.id);
+    out.is_body = true;
+    return out;
+  }
+
   bool is_alone() const { return range_["functions"].size() == 1; }
 
   void add_call(const Node& given, const Node& definitions) {

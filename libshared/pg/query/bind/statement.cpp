@@ -37,7 +37,7 @@ Value StatementBinder::expression(const Node& node, Scope& scope) {
   const Descent descent{limits};
   Value value = bind_expression(*this, node, scope);
   limits.check_size(value.effects);
-  return value;
+  return variables != nullptr ? variables->simplified(std::move(value)) : value;
 }
 
 Select StatementBinder::query(const Node& node, Scope* outer) {

@@ -12,6 +12,7 @@
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/walk.hpp"
+#include "pg/type/array.hpp"
 
 namespace ddb::pg::queries {
 
@@ -71,6 +72,24 @@ Value quantified_node(Binder& binder, QuantifiedTest test, Value each, std::shar
   return completed(std::move(out));
 }
 
+/// The elements of a short literal of integers or texts; none: it is something else. As a list, they can prove a partial index.
+std::vector<Value> listed_elements(Binder& binder, const Value& left, const Value& array) {
+  constexpr size_t listed_bytes_max = 1000;
+  const uint32_t type = element_kind(array.kind).type;
+  const auto is_text = [](uint32_t one) { return one == oid::text || one == oid::varchar; };
+  const bool is_plain = (is_integer(type) && is_integer(left.type())) || (is_text(type) && is_text(left.type()));
+  if (!is_plain || array.op != Op::text || array.kind.explicit_collation || array.literal.size() > listed_bytes_max) return {};
+  if (!array.literal.starts_with('{') || holds_arrays(array.literal)) return {};
+  std::vector<Value> items;
+  for (auto& element : pg::array_of(array.literal)) {
+    if (!element) return {};
+    Value item = text_constant(*std::move(element), oid::unknown);
+    item.form = Form::untyped;
+    items.push_back(convert(binder, std::move(item), type));
+  }
+  return items;
+}
+
 Value test_elements(Binder& binder, QuantifiedTest test, Value array) {
   Value& left = test.left;
   left = as_one_value(std::move(left));                                                  // it is compared with whole elements
@@ -81,6 +100,11 @@ Value test_elements(Binder& binder, QuantifiedTest test, Value array) {
   }
   if (is_string(array.type()) || array.type() == dynamic) array = convert(binder, std::move(array), array_kind(left.kind).type);
   if (!is_array(array.type())) stop("42809", "op ANY/ALL (array) requires array on right side", test.offset);
+  if (auto items = test.is_in() ? listed_elements(binder, left, array) : std::vector<Value>{}; !items.empty()) {
+    Value out = among(binder, left, std::move(items), test.all);
+    if (out.op == Op::among) out.number = 1;
+    return out;
+  }
   Value each = node(Op::each, element_kind(array.kind));
   if (test.is_in() && is_string(each.type()) && is_integer(left.type()))
     left = convert(binder, std::move(left), oid::text);  // TY3

@@ -38,7 +38,9 @@ void refuse_search_within(std::string_view function, size_t offset) {
 bool may_have_trigrams(const sql::Schema& schema, const Value& text) {
   const auto table = schema.tables.find(text.kind.table);
   return text.op == Op::column && table != schema.tables.end() &&
-         std::ranges::count(table->second.indexes, sql::Tokens::trigrams, &sql::Index::tokens) > 0;
+         std::ranges::any_of(table->second.indexes, [](const sql::Index& index) {
+           return index.tokens == sql::Tokens::trigrams || index.tokens == sql::Tokens::word_trigrams;
+         });
 }
 
 }  // namespace

@@ -9,11 +9,14 @@
 #include "pg/query/tree/constants.hpp"
 #include "pg/query/tree/signatures.hpp"
 #include "pg/query/tree/sqlite_forms.hpp"
+#include "pg/query/tree/type_rules.hpp"
 #include "pg/query/tree/walk.hpp"
 #include "pg/type/array.hpp"
 #include "pg/type/column_conversion.hpp"
 #include "pg/type/composite.hpp"
 #include "pg/type/enumeration.hpp"
+#include "sql/condition/index_trees.hpp"
+#include "sql/parse/syntax_tree.hpp"
 #include "sql/schema_text/expression_text.hpp"
 #include "sql/schema_text/sqlite_features.hpp"
 
@@ -147,7 +150,32 @@ std::optional<Value> portable_range_test(Rewriter& rewriter, const Value& bound)
   return conjunction({against(Operator::greater_equal, 1), against(Operator::less_equal, 2)});
 }
 
+/// True if the condition or an expression of a sorted index names the column.
+bool is_in_index_expression(const sql::Schema& schema, const Value& bound) {
+  if (bound.op == Op::conversion) return is_in_index_expression(schema, bound.operands[0]);
+  const sql::Column* const column = bound.op == Op::column ? stored_column(schema, bound.kind) : nullptr;
+  if (column == nullptr) return false;
+  const auto names_it = [&](const sql::StatementPtr& s) {
+    return s != nullptr && s->tree().may_have(s->all(), [&](const sql::SyntaxNode& node) {
+      return node.is(sql::NodeKind::column) && sql::same_name(s->name(node.token), column->name);
+    });
+  };
+  return std::ranges::any_of(schema.tables.at(bound.kind.table).indexes, [&](const sql::Index& index) {
+    if (!index.has_expressions() || index.tokens != sql::Tokens::none) return false;
+    return names_it(trees_of(index).where) || std::ranges::any_of(trees_of(index).keys, names_it);
+  });
+}
+
 }  // namespace
+
+std::optional<Value> rewrite_as_indexed(Rewriter& rewriter, const Value& bound) {
+  if (bound.op != Op::function || bound.operands.size() < 2) return std::nullopt;
+  const std::string_view name = bound.signature->name;
+  const bool has_two_forms =
+      name == "/" || name == "%" || name == "~~" || name == "substr" || name == "substring" || name == "left";
+  if (!has_two_forms || !is_in_index_expression(rewriter.context.schema, bound.operands[0])) return std::nullopt;
+  return portable_function(rewriter, bound);
+}
 
 std::optional<Value> rewrite_portable(Rewriter& rewriter, const Value& bound) {
   if (bound.op == Op::function) return portable_function(rewriter, bound);

@@ -102,6 +102,7 @@ struct From {
   std::string view_path = {};           // the mark of a sql::ViewPath, if a changed view reads it
   bool not_indexed = false;
   bool is_locked = false;           // FOR UPDATE or a weaker form applies to this relation
+  bool is_body = false;             // bound: the subquery stands for a function, whose rows nobody locks
   bool checks_policies = false;     // those for UPDATE, because it is locked
   std::optional<Value> ahead = {};  // bound: its functions run before the statement, if this holds
   Effects own = {};                 // of a view's query, or of a table function
