@@ -215,6 +215,28 @@ def partitions(world: World, random: Random) -> None:
     run("DROP TABLE IF EXISTS visits, visits_odd")
 
 
+def searched_indexes(world: World, random: Random) -> None:
+    """The indexes of cells, trigrams, a partition key and a partial one find the rows that a scan finds, also after changes."""
+    run, rows = world.cluster.pg_sql, random.randrange(200, 600)
+    run("CREATE EXTENSION IF NOT EXISTS pg_trgm")
+    run("DROP TABLE IF EXISTS leases")
+    columns = "id int, site int, net inet, span int4range, name text, PRIMARY KEY (id, site)"
+    run(f"CREATE TABLE IF NOT EXISTS leases ({columns}) PARTITION BY LIST (site)")
+    run("CREATE TABLE IF NOT EXISTS leases_all PARTITION OF leases DEFAULT")
+    values = "i, i % 7, ('10.0.' || i % 200 || '.0/24')::inet, int4range(i, i + 9), md5((i % 50)::text)"
+    run(f"INSERT INTO leases SELECT {values} FROM generate_series(1, {rows}) i ON CONFLICT DO NOTHING")
+    keys = ["USING gist (net)", "USING gist (span)", "USING gin (name gin_trgm_ops)", "(name) WHERE id % 3 = 0 OR site = 1"]
+    for number, key in enumerate(keys):
+        run(f"CREATE INDEX IF NOT EXISTS leases_{number} ON leases {key}")
+    run("UPDATE leases SET net = '10.0.0.0/16', span = int4range(id, NULL), name = md5('7') WHERE id % 11 = 0")
+    run("DELETE FROM leases WHERE id % 13 = 0")
+    for condition in "net >> '10.0.7.1'", "span && '[90,99)'", "name % md5('7')", "site = 3", "name > '8' AND id % 3 = 0":
+        searched, scanned = (f"(SELECT sum(id) FROM leases WHERE {one})" for one in (condition, f"({condition})::int = 1"))
+        if run(f"SELECT 1 WHERE {searched} = {scanned}") != [(1,)]:
+            raise Fault(f"an index and a scan find different leases with {condition}")
+    run("DROP TABLE IF EXISTS leases")
+
+
 def compare_report(world: World, random: Random, pragma: str, values: tuple[str, str]) -> None:
     """The comparison is one transaction, so both forms read the same rows."""
     table = random.choice(["account", "sale", "audit", "visit"])
@@ -543,6 +565,7 @@ OPERATIONS = {
     "programs": Operation(sqlite_history, "run random transactions of programs for SQLite, and replay them in a file"),
     "prefetch": Operation(prefetch, "let two transactions change the same rows by messages and loops that prefetch"),
     "partitions": Operation(partitions, "attach a hash partition, merge rows into its table, and detach it"),
+    "searches": Operation(searched_indexes, "index networks, ranges and trigrams, change their rows, and search them"),
     "batches": Operation(batches, "run reports in batches and row by row, at one timestamp"),
     "fragments": Operation(fragments, "run a query in fragments and unsplit, at one timestamp"),
     "group": Operation(group, "move tables into a group"),

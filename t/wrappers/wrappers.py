@@ -479,6 +479,21 @@ class InFunction(Wrapper):
         return Answer(tuple(fields_of(row) for row, in answer.rows)) if has_rows else Answer(count=int(answer.rows[0][0]))
 
 
+class InInlinedFunction(Wrapper):
+    """A query is the body of a stable function in SQL, which the gateway puts in the place of its call."""
+
+    def carries(self, run, text):
+        return sql.is_query(text) and not {"insert", "update", "delete", "share", "into"}.intersection(sql.words(text))
+
+    def carry(self, run, send, client, text, parameters=None):
+        answer = client.send(
+            "CREATE OR REPLACE FUNCTION public.wrapping_rows() RETURNS SETOF text LANGUAGE sql STABLE AS "
+            f"$wrapping$ SELECT wrapped_row::text FROM ({sql.without_comments(text)}) wrapped_row $wrapping$"
+        )
+        answer = answer if answer.state else send(client, "SELECT * FROM public.wrapping_rows()", parameters)
+        return answer if answer.state else Answer(tuple(fields_of(row) for row, in answer.rows))
+
+
 class Uncommitted(Wrapper):
     """Neighbouring queries and changes share a transaction, which has rewritten each table that they name."""
 
@@ -584,6 +599,7 @@ WRAPPERS = [
     Parameters("binary-parameters", 0.15, only=POSTGRESQL, binary=True),
     Cursor("cursor", 0.2, only=POSTGRESQL),
     InFunction("function", 0.3, only=POSTGRESQL),
+    InInlinedFunction("inlined-function", 0.2, only=POSTGRESQL),
     Setting("http", 0.5, only=SQLITE, fields={"by_http": True}),
     Setting("sqlite-of-debian-13", 0.5, fields=sqlite_in("trixie-sqlite")),
     Setting("pinned-sqlite", 0.5, fields=sqlite_in("sqlite")),
