@@ -85,6 +85,12 @@ test_expect_success 'every query has the answer of PostgreSQL and SQLite, and no
 	test "$(grep -c "^q[0-9]*.equal" table)" = 24 && ! grep -w error table && test -z "$(ls "$TMPDIR")"
 '
 
+test_expect_success 'each statement of an application has the answer of PostgreSQL' '
+	"$speed" --cliffs --scale 0.02 --rounds 1 >table &&
+	test "$(grep -cw equal table)" = "$(grep -c "^-- name" "$top/scripts/speed.d/cliffs/freight-statements.sql")" &&
+	grep "^geometric mean" table && test -z "$(ls "$TMPDIR")"
+'
+
 test_expect_long 'a short run against ddb alone measures every workload, and leaves nothing' '
 	"$speed" --alone --seconds 1 --rounds 1 --scale 1 --tsv >table &&
 	awk -F "\t" "NR > 1 && \$4 > 0 { print \$1 }" table | sort | uniq -c | tr -s " " | tr "\n" "," >measured &&

@@ -1,4 +1,4 @@
-# scripts/speed --queries and --tpch: hands the running servers to queries/compare.py.
+# scripts/speed --queries, --tpch and --cliffs: hands the running servers to queries/compare.py or cliffs/cliffs.py.
 # shellcheck shell=sh disable=SC2154  # variables of scripts/speed
 
 # find_python: sets "$python" to an interpreter that has psycopg2.
@@ -7,6 +7,16 @@ find_python() {
 		! "$python" -c 'import psycopg2' 2>/dev/null || return 0
 	done
 	fail 69 'no psycopg2 here: apt-get install python3-psycopg2'
+}
+
+find_cliffs() {
+	servers=$pids
+	[ -z "$replicated" ] || servers=$(cat "$work"/ddb.cluster/*/pid)
+	# shellcheck disable=SC2086  # words on purpose
+	PYTHONPATH=$here/queries "$python" -B "$here/cliffs/cliffs.py" --scale="$scale" --rounds="$rounds" --seconds="$seconds" --only="$only" \
+		--postgresql-port="$port_postgresql" --ddb-port="$port_ddb" --ddb-pids $servers ${tsv:+--tsv} &
+	pids="$! $pids"
+	wait "$!"
 }
 
 compare_queries() { # WORKLOAD
