@@ -196,6 +196,16 @@ TEST_CASE_FIXTURE(Inventory, "a query finds an index on an expression that is st
   check_is_searched(*this, "SELECT id FROM t WHERE left(name, 6) = 'c4ca42'", "1");
 }
 
+TEST_CASE_FIXTURE(Inventory, "an index on an expression takes nothing from other conditions on its column") {
+  REQUIRE(does(*this, "CREATE INDEX ON t (name); CREATE INDEX ON t (lower(name))"));
+  check_is_searched(*this, "SELECT id FROM t WHERE name LIKE '1679%'", "6");
+  CHECK(rows(*this, fmt::format("SELECT count(*) FROM t WHERE name LIKE '{:x<1200}%'", "")) == "0");
+  REQUIRE(does(*this,
+               R"(CREATE TABLE word (w text COLLATE "en-US-x-icu", c text COLLATE "C"); CREATE INDEX ON word (lower(w), lower(c));
+                         INSERT INTO word VALUES ('a', 'a'), ('B', 'B'))"));
+  CHECK(rows(*this, "SELECT min(left(w, 1)), min(left(c, 1)) FROM word") == "a|B");
+}
+
 TEST_CASE_FIXTURE(Inventory, "statistics tell how few rows have a flag") {
   REQUIRE(does(*this, "CREATE INDEX ON t (due) WHERE NOT archived; ANALYZE t"));
   CHECK(figure(*this, "examined", "SELECT * FROM t WHERE NOT archived") < 100);

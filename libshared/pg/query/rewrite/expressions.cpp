@@ -8,6 +8,7 @@
 #include "pg/query/rewrite/conversions.hpp"
 #include "pg/query/rewrite/forms.hpp"
 #include "pg/query/rewrite/held_values.hpp"
+#include "pg/query/rewrite/portable.hpp"
 #include "pg/query/tree/build.hpp"
 #include "pg/query/tree/walk.hpp"
 
@@ -162,6 +163,7 @@ Value rewrite_inner_node(Rewriter& rewriter, const Value& bound, bool tested) {
               : needs_operands_in_turn(bound, tested)
                   ? rewrite_in_turn(rewriter, bound, tested)
                   : with_operands_rewritten(rewriter, bound, rewritten_operands(rewriter, bound), tested);
+  if (bound.op == Op::function) out = as_indexed(rewriter, bound, std::move(out));
   keep_meaning(out, bound);
   return out;
 }

@@ -17,6 +17,7 @@
 #include "pg/type/enumeration.hpp"
 #include "sql/condition/index_trees.hpp"
 #include "sql/parse/syntax_tree.hpp"
+#include "sql/row/sqlite_values.hpp"
 #include "sql/schema_text/expression_text.hpp"
 #include "sql/schema_text/sqlite_features.hpp"
 
@@ -150,14 +151,16 @@ std::optional<Value> portable_range_test(Rewriter& rewriter, const Value& bound)
   return conjunction({against(Operator::greater_equal, 1), against(Operator::less_equal, 2)});
 }
 
-/// True if the condition or an expression of a sorted index names the column.
-bool is_in_index_expression(const sql::Schema& schema, const Value& bound) {
-  if (bound.op == Op::conversion) return is_in_index_expression(schema, bound.operands[0]);
+/// True if the condition or an expression of a sorted index names the column. `matches`: on the left of a GLOB.
+bool is_in_index_expression(const sql::Schema& schema, const Value& bound, bool matches) {
+  if (bound.op == Op::conversion) return is_in_index_expression(schema, bound.operands[0], matches);
   const sql::Column* const column = bound.op == Op::column ? stored_column(schema, bound.kind) : nullptr;
   if (column == nullptr) return false;
   const auto names_it = [&](const sql::StatementPtr& s) {
     return s != nullptr && s->tree().may_have(s->all(), [&](const sql::SyntaxNode& node) {
-      return node.is(sql::NodeKind::column) && sql::same_name(s->name(node.token), column->name);
+      return node.is(sql::NodeKind::column) && sql::same_name(s->name(node.token), column->name) &&
+             (!matches ||
+              (node.parent != nullptr && node.parent->is(sql::NodeKind::binary) && s->is(node.parent->token, "GLOB")));
     });
   };
   return std::ranges::any_of(schema.tables.at(bound.kind.table).indexes, [&](const sql::Index& index) {
@@ -168,13 +171,19 @@ bool is_in_index_expression(const sql::Schema& schema, const Value& bound) {
 
 }  // namespace
 
-std::optional<Value> rewrite_as_indexed(Rewriter& rewriter, const Value& bound) {
-  if (bound.op != Op::function || bound.operands.size() < 2) return std::nullopt;
+Value as_indexed(Rewriter& rewriter, const Value& bound, Value rewritten) {
+  if (bound.op != Op::function || bound.operands.size() < 2 || rewriter.context.is_stored()) return rewritten;
   const std::string_view name = bound.signature->name;
-  const bool has_two_forms =
-      name == "/" || name == "%" || name == "~~" || name == "substr" || name == "substring" || name == "left";
-  if (!has_two_forms || !is_in_index_expression(rewriter.context.schema, bound.operands[0])) return std::nullopt;
-  return portable_function(rewriter, bound);
+  const Value& second = bound.operands[1];
+  // A character of the pattern may become three of a GLOB's.
+  const bool matches =
+      name == "~~" && second.op == Op::text && 3 * std::ssize(second.literal) <= sql::PrivateDb::like_pattern_bytes_max;
+  const bool computes = name == "/" || name == "%" || name == "substr" || name == "substring" || name == "left";
+  if ((!matches && !computes) || !is_in_index_expression(rewriter.context.schema, bound.operands[0], matches)) return rewritten;
+  std::optional<Value> portable = portable_function(rewriter, bound);
+  if (!portable) return rewritten;
+  // Other indexes find the range of the LIKE's prefix only by its own form.
+  return matches ? conjunction({std::move(rewritten), *std::move(portable)}) : *std::move(portable);
 }
 
 std::optional<Value> rewrite_portable(Rewriter& rewriter, const Value& bound) {

@@ -10,7 +10,7 @@ namespace ddb::pg::queries {
 
 /// nullopt: the node is rewritten as in a query.
 std::optional<Value> rewrite_portable(Rewriter& rewriter, const Value& bound);
-/// The same for a query, where it computes from a column as an index may have done: only equal forms find each other.
-std::optional<Value> rewrite_as_indexed(Rewriter& rewriter, const Value& bound);
+/// For a query that computes from a column as an index may have done: only equal forms find each other. `rewritten`: its usual form.
+Value as_indexed(Rewriter& rewriter, const Value& bound, Value rewritten);
 
 }  // namespace ddb::pg::queries

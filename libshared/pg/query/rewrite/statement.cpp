@@ -43,7 +43,7 @@ Value StatementRewriter::expression(const Value& bound, bool tested) {
   if (bound.op == Op::ahead) return rewrite_ahead(*this, bound);
   if (bound.op == Op::column_default) return rewrite_default(*this, bound);
   std::optional<Value> out = rewrite_in_query(*this, bound);
-  if (!out) out = context.is_stored() ? rewrite_portable(*this, bound) : rewrite_as_indexed(*this, bound);
+  if (!out && context.is_stored()) out = rewrite_portable(*this, bound);
   if (!out) out = rewrite_expression(*this, bound, tested);
   limits.check_size(out->effects);
   return *std::move(out);
