@@ -57,6 +57,18 @@ void restrict_to(Estimate& estimate, const StoredColumn& column, double share) {
   known = std::min(known, share);
 }
 
+/// Of a bound that comes from another table. Two that a key can search leave few rows, as xBestIndex guesses too.
+double joined_range_share(Relation& relation, const StoredColumn& column, const Comparison& comparison) {
+  using enum ConstraintOp;
+  std::set<uint32_t> equal = relation.joined;
+  equal.insert_range(relation.fixed);
+  if (comparison.op == ne || !leads_key(column.table(), column.id, equal)) return unknown_share;
+  if (comparison.upper != nullptr) return guessed::two_bounds;
+  const bool is_lower = comparison.op == gt || comparison.op == ge;
+  const bool is_new = relation.joined_bounds.emplace(column.id, is_lower).second;
+  return is_new && relation.joined_bounds.contains({column.id, !is_lower}) ? guessed::two_bounds / unknown_share : unknown_share;
+}
+
 void merge_hints(const TableHints& from, TableHints& into) {
   if (from.other_share) raise_to(into.other_share, *from.other_share);
   for (const auto& [id, column] : from.columns) into.columns.try_emplace(id, column).first->second.joined |= column.joined;
@@ -222,7 +234,8 @@ void Estimator::add_join(const Block& block, const StoredColumn& column, const C
     estimate.correlated = true;
     if (equals) relation_of(estimate, column.source).fixed.insert(column.id);
   } else if (!column.optional && !(other && other->optional)) {
-    estimate.join_share *= equals ? std::min(average_share(column), other ? average_share(*other) : 1) : unknown_share;
+    estimate.join_share *= equals ? std::min(average_share(column), other ? average_share(*other) : 1)
+                                  : joined_range_share(relation_of(estimate, column.source), column, comparison);
   }
 }
 

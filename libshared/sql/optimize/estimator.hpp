@@ -3,6 +3,7 @@
 
 #include <map>
 #include <set>
+#include <utility>
 #include <vector>
 
 #include "sql/condition/comparison.hpp"
@@ -31,6 +32,7 @@ struct Relation {
   std::set<uint32_t> fixed = {};           // columns that equal a constant or a value of an outer block
   std::set<uint32_t> joined = {};          // columns that equal one of another table
   std::map<uint32_t, Range> ranges = {};
+  std::set<std::pair<uint32_t, bool>> joined_bounds = {};  // columns that another table bounds; true: from below
 
   double share() const;
   /// Of reading the rows that pass, by a scan or by the best index.

@@ -46,6 +46,14 @@ std::vector<const Table*> tables_of(const Block& block) {
   return tables;
 }
 
+/// nullopt: statistics do not tell.
+std::optional<double> rows_to_load(Rewrite& load) {
+  const SyntaxNode* const select = load.s.tree().root()->child(NodeKind::select);
+  const Estimate* const estimate = select != nullptr ? &load.estimator.of(load.blocks.of(*select)) : nullptr;
+  return estimate != nullptr && estimate->sampled && !estimate->relations.empty() ? std::optional{estimate->rows()}
+                                                                                  : std::nullopt;
+}
+
 }  // namespace
 
 PlanVariants::PlanVariants(const Connection& connection, const std::vector<Query*>& queries, bool changes, const Query* report)
@@ -62,6 +70,10 @@ void PlanVariants::add_slot(const Connection& connection, Query& query) {
   if (parsed->tree().root() == nullptr) return;
   const Knowledge knowledge{connection.names, connection.functions, constants_, statistics_};
   RulePipeline tree{with_numbered_parameters(parsed), knowledge};
+  const bool updates_from = parsed->head.kind == StatementKind::update && !parsed->head.dml.from.empty();
+  // A subquery runs in both queries of a change, and must pick the same rows in both. So it gets the same hints.
+  const bool joins_stage = updates_from && tree->blocks.selects().empty();
+  if (updates_from) tree.apply_to_change(inline_views);
   for (int depth = 0; depth < view_depth_max && tree.apply(inline_views);) ++depth;
   size_t sources = 0;
   for (const Block& block : tree->blocks.selects()) {
@@ -71,9 +83,6 @@ void PlanVariants::add_slot(const Connection& connection, Query& query) {
       if (std::ranges::count(tables_, table) == 0) tables_.push_back(table);
     }
   }
-  // A subquery runs in both queries of a change, and must pick the same rows in both. So it gets the same hints.
-  const bool joins_stage =
-      tree->blocks.selects().empty() && parsed->head.kind == StatementKind::update && !parsed->head.dml.from.empty();
   if (sources == 0 && !joins_stage) return;
   const bool is_editable = !names_column_by_text(*tree) && std::ranges::none_of(tables_, hides_truth_values);
   slots_.push_back({&query, std::string{written}, tree->statement, is_editable, joins_stage});
@@ -114,7 +123,7 @@ std::shared_ptr<const PlanHints> PlanVariants::hints(const Query& query) const {
 }
 
 PlanVariants::Variant PlanVariants::make_variant(const Connection& connection) {
-  const Knowledge knowledge{connection.names, connection.functions, constants_, statistics_};
+  Knowledge knowledge{connection.names, connection.functions, constants_, statistics_, changes_};
   const Mechanisms on = connection.tables.mechanisms();
   const bool is_editable = std::ranges::all_of(slots_, &Slot::is_editable);
   Variant variant;
@@ -132,11 +141,12 @@ PlanVariants::Variant PlanVariants::make_variant(const Connection& connection) {
     apply(Mechanism::semi_joins, turn_semi_joins,
           !changes_);  // a change's subqueries may see its own rows, so their timing stays
     if (!changes_) apply(Mechanism::semi_joins, postpone_semi_joins);
-    if (!changes_ && !statistics_.empty()) apply(Mechanism::join_keys, pass_join_keys);
+    if (!statistics_.empty()) apply(Mechanism::join_keys, pass_join_keys);
     variant.reads_extremes |= apply(Mechanism::extremes, read_extremes);
     note_ordered_windows(*tree);
     has_hints |= tree->estimator.add_hints(hints, on.has(Mechanism::limits));  // the next rules only repeat what is known by now
     if (slots_.back().joins_stage && !slot.joins_stage) loaded_rows = tree->estimator.of(tree->blocks.selects().back()).rows();
+    const auto stage_rows = changes_ && &slot != &slots_.back() ? rows_to_load(*tree) : std::nullopt;
     const bool are_small = needs_statistics_ && statistics_.empty();
     if (slot.query == report_ && !are_small) variant.has_long_reads = may_have_long_reads(*tree);
     apply(Mechanism::expressions, prove_partial_indexes);
@@ -147,6 +157,7 @@ PlanVariants::Variant PlanVariants::make_variant(const Connection& connection) {
     if (!changes_) apply(Mechanism::join_indexes, pair_outer_joins);
     if (!changes_) apply(Mechanism::join_indexes, index_subqueries);
     rewritten.push_back(tree->statement != slot.expanded ? tree->statement : nullptr);
+    knowledge.stage_rows = stage_rows;
   }
   variant.guards = constants_.take_guards();
   for (const Slot& slot : slots_) {

@@ -18,6 +18,8 @@ Rewrite::Rewrite(StatementPtr tree, const Knowledge& knowledge)
       estimator{names, facts, stored, knowledge.constants, knowledge.statistics},
       constants{knowledge.constants},
       functions{knowledge.functions},
+      of_change{knowledge.of_change},
+      stage_rows{knowledge.stage_rows},
       changes{s} {}
 
 build::Select Rewrite::over_rows_of(const Block& block, build::Subtrees results) const {
@@ -63,6 +65,11 @@ bool RulePipeline::apply(Rule& rule, bool nested) {
   if (rewrite_->changes.empty()) return false;
   rewrite_.emplace(rewrite_->changes.statement(), knowledge_);
   return true;
+}
+
+void RulePipeline::apply_to_change(Rule& rule) {
+  rule(*rewrite_, rewrite_->blocks.of(*rewrite_->s.tree().root()));
+  if (!rewrite_->changes.empty()) rewrite_.emplace(rewrite_->changes.statement(), knowledge_);
 }
 
 }  // namespace ddb::sql::optimize

@@ -18,6 +18,8 @@ struct Knowledge {
   FunctionKinds& functions;
   Constants& constants;
   const StatisticsByTable& statistics;
+  bool of_change = false;              // the tree is one of the queries of a change
+  std::optional<double> stage_rows{};  // that its load is expected to find; nullopt: this tree does not read them
 };
 
 /// The analysis is of the tree before its changes, so the next rule needs a new Rewrite.
@@ -48,6 +50,8 @@ class Rewrite {
   Estimator estimator;
   Constants& constants;
   FunctionKinds& functions;
+  const bool of_change;  // these two as in Knowledge
+  const std::optional<double> stage_rows;
   Replacements changes;
 
  private:
@@ -73,6 +77,8 @@ class RulePipeline {
 
   /// True: it has changed the tree. `nested`: also to blocks in parentheses.
   bool apply(Rule& rule, bool nested = true);
+  /// To the block of the statement, which must be a change.
+  void apply_to_change(Rule& rule);
 
  private:
   const Knowledge& knowledge_;

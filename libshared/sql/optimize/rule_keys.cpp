@@ -3,16 +3,20 @@
 //   FROM buyer b LEFT JOIN (SELECT buyer, count(*) FROM sale GROUP BY 1) s ON s.buyer = b.id WHERE b.town = 7
 //
 // The subquery gets WHERE buyer IN (SELECT id FROM buyer WHERE town = 7), which takes one request for all keys.
+// When UPDATE ... FROM joins its stage, the keys are those of the rows on it.
 #include <algorithm>
+#include <array>
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <utility>
 #include <vector>
 
 #include "sql/optimize/keyed_tables.hpp"
 #include "sql/optimize/possible_keys.hpp"
 #include "sql/optimize/rewrite.hpp"
+#include "sql/parse/internal_names.hpp"
 #include "sql/parse/node_search.hpp"
 
 namespace ddb::sql::optimize {
@@ -34,6 +38,17 @@ const SyntaxNode* inner_condition_of(const Source& table) {
   const auto own = std::ranges::find_if(sources, [&](const Source& one) { return &one == &table; });
   const auto inner = std::find_if(own, sources.end(), [](const Source& one) { return !one.optional && one.on != nullptr; });
   return inner != sources.end() ? inner->on : nullptr;
+}
+
+bool is_internal_call(const ParsedStatement& s, const SyntaxNode& node, std::string_view quoted_name) {
+  return node.is(NodeKind::call) && s.cut({node.token, node.token + 1}) == quoted_name;
+}
+
+/// True if the statement loads the rows of this table for a change. A search of it would then lock what it finds.
+bool is_loaded(const ParsedStatement& s, const Table& table) {
+  return s.tree().may_have(s.all(), [&](const SyntaxNode& node) {
+    return is_internal_call(s, node, internal::load_function) && s.cut(node[0].span) == std::to_string(table.id);
+  });
 }
 
 class KeyPasser {
@@ -65,23 +80,71 @@ class KeyPasser {
   }
 
   std::optional<Passage> best_passage(const Source& source, std::optional<PossibleKeys>& possible) {
+    const Block& block = *source.block;
     std::optional<Passage> best;
+    const auto consider = [&](std::vector<KeyedTable> tables, const auto& keys_for) {
+      const auto keys = std::ranges::any_of(tables, &KeyedTable::is_read_whole) ? keys_for(tables) : std::nullopt;
+      const double saving = keys ? saving_by(*keys, tables) : 0;
+      if (keys && saving > (best ? best->saving : 0)) best = {*keys, std::move(tables), saving};
+    };
     for (const SyntaxNode* const term : join_terms(source)) {
       const auto equality = Comparison::of(rewrite_.s, *term);
       if (!equality || equality->op != ConstraintOp::eq) continue;
       for (const auto& [own, other] : {std::pair{equality->left, equality->right}, {equality->right, equality->left}}) {
-        std::vector<KeyedTable> tables = tables_behind(source, own->unwrapped());
-        if (std::ranges::none_of(tables, &KeyedTable::is_read_whole)) continue;
-        const auto outer = rewrite_.stored.column(*source.block, other);
-        if (!outer || !std::ranges::all_of(tables, [&](const KeyedTable& one) { return compare_alike(one.column, outer); }))
-          continue;
-        if (!possible) possible.emplace(rewrite_, *source.block);
-        const auto keys = possible->of(*outer);
-        const double saving = keys ? saving_by(*keys, tables) : 0;
-        if (keys && saving > (best ? best->saving : 0)) best = {*keys, std::move(tables), saving};
+        consider(tables_behind(source, own->unwrapped()), [&](const std::vector<KeyedTable>& tables) {
+          return block.node->is(NodeKind::change) ? staged_keys(block, other->unwrapped(), tables)
+                                                  : possible_keys(block, rewrite_.stored.column(block, other), tables, possible);
+        });
       }
     }
+    for (const auto& [own, outer] : columns_in_using(source))
+      consider(keyed_tables(rewrite_, own), [&](const auto& tables) { return possible_keys(block, outer, tables, possible); });
     return best;
+  }
+
+  /// Those of the source's own USING, each with the stored column on the left that it must equal.
+  std::vector<std::pair<SourceColumn, StoredColumn>> columns_in_using(const Source& source) {
+    std::vector<std::pair<SourceColumn, StoredColumn>> pairs;
+    const bool has_using = source.block->node->is(NodeKind::select) && source.item->parent->child(NodeKind::names) != nullptr;
+    const auto columns = has_using && source.nested == nullptr ? rewrite_.names.columns_of(source) : std::nullopt;
+    for (const SourceColumn& own : columns.value_or(std::vector<SourceColumn>{})) {
+      const auto is_namesake = [&](const SourceColumn& one) { return same_name(one.name, own.name); };
+      if (!joins_by(rewrite_.s, *source.item->parent, own.name) || std::ranges::count_if(*columns, is_namesake) > 1) continue;
+      const auto left = rewrite_.names.column_in(*source.block, own.name);
+      if (const auto outer = left && left->source != &source ? rewrite_.stored.behind(*left) : std::nullopt)
+        pairs.emplace_back(own, *outer);
+    }
+    return pairs;
+  }
+
+  static bool all_compare_like(const StoredColumn& outer, const std::vector<KeyedTable>& tables) {
+    return std::ranges::all_of(tables, [&](const KeyedTable& one) { return compare_alike(one.column, outer); });
+  }
+
+  std::optional<KeyQuery> possible_keys(const Block& block, const std::optional<StoredColumn>& outer,
+                                        const std::vector<KeyedTable>& tables, std::optional<PossibleKeys>& possible) {
+    if (!outer || !all_compare_like(*outer, tables)) return std::nullopt;
+    if (!possible) possible.emplace(rewrite_, block);
+    return possible->of(*outer);
+  }
+
+  /// nullopt unless the node is a column of the change's target, with the target's name before it.
+  std::optional<KeyQuery> staged_keys(const Block& change, const SyntaxNode& node, const std::vector<KeyedTable>& tables) {
+    const Source& target = change.sources.front();
+    const auto is_named = [&](const Source& one) { return one.nested != nullptr || same_name(one.label, target.label); };
+    if (!node.is(NodeKind::column) || !same_name(rewrite_.names.label_in(node), target.label) ||
+        std::ranges::count_if(change.sources, is_named) != 1)
+      return std::nullopt;
+    const std::string stage = rewrite_.s.name(target.item->token);
+    if (!stage.ends_with(internal::stage_suffix)) return std::nullopt;
+    const Source stored{.table = rewrite_.names.relations().schema.find_table(
+                            std::string_view{stage}.substr(0, stage.size() - internal::stage_suffix.size()))};
+    const Column* const column = stored.table != nullptr ? stored.table->find_column(rewrite_.s.name(node.token)) : nullptr;
+    if (column == nullptr || stored.table->text || !all_compare_like({&stored, column->id}, tables)) return std::nullopt;
+    const Subtree keys =
+        build::query({.results = {build::column(stage, column->name)}, .from = build::from(build::table(stage))});
+    const double rows = std::max(*rewrite_.stage_rows, 1.0);
+    return KeyQuery{build::subquery(keys), rows, rows};
   }
 
   /// Empty unless the node is a column of the source.
@@ -107,7 +170,7 @@ class KeyPasser {
     double before = 0, after = 0;
     for (const auto& [column, is_read_whole] : tables) {
       const Estimate& estimate = rewrite_.estimator.of(*column.source->block);
-      if (!estimate.sampled) return 0;
+      if (!estimate.sampled || (rewrite_.of_change && is_loaded(rewrite_.s, column.table()))) return 0;
       const Relation& relation = estimate.of(column.source);
       const double whole = std::min(relation.access_cost(), estimate.cost());
       const bool is_searched = leads_key(column.table(), column.id, relation.fixed);
@@ -136,8 +199,13 @@ bool has_volatile_call(Rewrite& rewrite) {
   for (const Block& block : rewrite.blocks.selects())
     for (const Source& source : block.sources)
       if (source.is_list) lists.insert(source.item);
+  const auto sees_only_results = [&](const SyntaxNode& node) {
+    return is_internal_call(rewrite.s, node, internal::load_function) ||
+           is_internal_call(rewrite.s, node, internal::rowid_function);
+  };
   return rewrite.s.tree().may_have(rewrite.s.all(), [&](const SyntaxNode& node) {
-    return !lists.contains(&node) && rewrite.functions.of_node(rewrite.s, node) == FunctionKind::other;
+    return !lists.contains(&node) && !sees_only_results(node) &&
+           rewrite.functions.of_node(rewrite.s, node) == FunctionKind::other;
   });
 }
 
@@ -155,6 +223,50 @@ bool may_aggregate_outer_rows(Rewrite& rewrite, const SyntaxNode& call) {
   return !names.empty() && std::ranges::none_of(names, is_own);
 }
 
+/// True if another order of its rows may give it other results, beyond the rounding of sums.
+bool may_depend_on_order(Rewrite& rewrite, const Block& block) {
+  if (rewrite.facts.has_windows(*block.node)) return true;
+  if (!rewrite.facts.has_groups(*block.node)) return false;
+  const auto is_order_free = [&](const SyntaxNode& call) {
+    const std::string name = to_lower(rewrite.s.name(call.token));
+    return std::ranges::contains(std::array{"count", "min", "max", "sum", "total", "avg"}, name) ||
+           (name.starts_with("pg_") && (name.ends_with("_sum") || name.ends_with("_avg")));
+  };
+  const auto column_meant = [&](const SyntaxNode& node) {
+    auto meaning = rewrite.names.resolve(node.unwrapped());
+    if (meaning && meaning->expression != nullptr && meaning->expression->unwrapped().is(NodeKind::column))
+      meaning = rewrite.names.resolve_name(meaning->expression->unwrapped());
+    return meaning && meaning->column ? std::optional{std::pair{meaning->column->source, meaning->column->position}}
+                                      : std::nullopt;
+  };
+  const auto is_grouped = [&](const SyntaxNode& column) {
+    const auto meant = column_meant(column);
+    return meant && block.group_by != nullptr &&
+           std::ranges::any_of(block.group_by->children, [&](const SyntaxNode* term) { return column_meant(*term) == meant; });
+  };
+  const auto depends = [&](this const auto& self, const SyntaxNode* node) -> bool {
+    if (rewrite.facts.is_aggregate(*node)) return !is_order_free(*node);
+    if (node->is(NodeKind::column)) return !is_grouped(*node);
+    return node->is(NodeKind::star) || std::ranges::any_of(node->children, self);
+  };
+  return depends(&block.results()) || (block.having != nullptr && depends(block.having));
+}
+
+/// True if a change has read all rows of this node before it writes one. Its other subqueries may run again between two writes, and
+/// then keys from their first run would be stale.
+bool is_read_before_writes(const ParsedStatement& s, const SyntaxNode& node) {
+  using enum NodeKind;
+  if (node.parent == nullptr) return true;
+  if (node.is(common_table)) {
+    return std::ranges::all_of(s.tree().nodes(), [&](const SyntaxNode& reader) {
+      return reader.common_table != &node || (reader.span.first >= node.span.last && is_read_before_writes(s, reader));
+    });
+  }
+  return std::ranges::contains(std::array{change, query, select, common_table, from, source, subquery, nested_join},
+                               node.parent->kind) &&
+         (!node.is(subquery) || node.parent->is(source)) && is_read_before_writes(s, *node.parent);
+}
+
 }  // namespace
 
 /// Several joins may pass keys into one subquery, so all blocks are changed together, when the last one is visited.
@@ -164,11 +276,18 @@ void pass_join_keys(Rewrite& rewrite, const Block& block) {
   const auto is_join_of_others = [](const Block& one) {
     return one.sources.size() > 1 && !std::ranges::all_of(one.sources, &Source::table);
   };
-  if (std::ranges::none_of(selects, is_join_of_others)) return;
+  const SyntaxNode& root = *rewrite.s.tree().root();
+  const bool joins_stage = rewrite.stage_rows && root.is(NodeKind::change) && root.child(NodeKind::from) != nullptr;
+  if (!joins_stage && std::ranges::none_of(selects, is_join_of_others)) return;
   const auto is_outer_aggregate = [&](const SyntaxNode& node) { return may_aggregate_outer_rows(rewrite, node); };
   if (has_volatile_call(rewrite) || rewrite.s.tree().may_have(rewrite.s.all(), is_outer_aggregate)) return;
+  // The load and the stage decide apart whether keys pass, and must still agree on the rows (ST4).
+  if (rewrite.of_change && std::ranges::any_of(selects, [&](const Block& one) { return may_depend_on_order(rewrite, one); }))
+    return;
   KeyPasser passer{rewrite};
-  for (const Block& one : selects) passer.add_joins_of(one);
+  for (const Block& one : selects)
+    if (!rewrite.of_change || is_read_before_writes(rewrite.s, *one.node)) passer.add_joins_of(one);
+  if (joins_stage) passer.add_joins_of(rewrite.blocks.of(root));
   passer.change_blocks();
 }
 

@@ -116,9 +116,18 @@ bool bound_pays(Rewrite& rewrite, const Block& block, const StoredColumn& column
   const Relation& relation = estimate.of(column.source);
   if (!estimate.complete || !estimate.sampled || estimate.correlated || relation.pinned || relation.fixed.contains(column.id))
     return false;
-  double on_path = relation.rows;
-  for (const auto& [id, share] : relation.shares)
-    if (id == column.id || (relation.fixed.contains(id) && !leads_key(column.table(), column.id))) on_path *= share;
+  const auto share_of = [&](uint32_t id) { return relation.shares.contains(id) ? relation.shares.at(id) : 1; };
+  double on_path = relation.rows;  // of the narrowest key that has the order
+  for (const KeyPath& path : key_paths(column.table())) {
+    const auto is_compared = [&](const PartialTerm& term) { return relation.shares.contains(term.column); };
+    if (!std::ranges::all_of(path.where, is_compared) && !has_all_rows(rewrite, block, *column.source, path)) continue;
+    double rows = relation.rows;
+    for (const KeyColumn& part : path.parts) {
+      rows *= share_of(part.column);
+      if (part.column == column.id) on_path = std::min(on_path, rows);
+      if (!relation.fixed.contains(part.column)) break;
+    }
+  }
   const double share_read =
       2 * rewrite.estimator.limit_of(block).value_or(HUGE_VAL) / estimate.rows() + rewrite.estimator.average_share(column);
   return on_path * share_read * (1 + costs::lookup) < estimate.rows();

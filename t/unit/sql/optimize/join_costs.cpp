@@ -59,6 +59,22 @@ TEST_CASE_FIXTURE(Ledger, "look-ups by bounds and by the arms of OR share their 
   }
 }
 
+TEST_CASE_FIXTURE(Ledger, "a page of one key reads little, although another index has only its order") {
+  REQUIRE(script(*client,
+                 "DROP INDEX by_day; CREATE INDEX by_day ON entry(day DESC); CREATE INDEX by_amount ON entry(amount, day DESC); "
+                 "ANALYZE") == "");
+  CHECK(figure("examined", "SELECT * FROM entry WHERE amount = 7 ORDER BY day DESC, id DESC LIMIT 5") < 200);
+}
+
+TEST_CASE_FIXTURE(Ledger, "a join of few rows by two bounds searches its index") {
+  REQUIRE(script(*client, "CREATE INDEX by_amount ON entry(amount, at); ANALYZE") == "");
+  for (const char* const bounds : {"e.at BETWEEN a.id * 90 AND a.id * 90 + 50", "e.at >= a.id * 90 AND e.at < a.id * 90 + 50"}) {
+    const std::string join = fmt::format("entry a JOIN entry e ON e.amount = a.id AND {}", bounds);
+    const std::string query = fmt::format("SELECT count(*), sum(e.day) FROM {} WHERE a.id <= 49", join);
+    CHECK(figure("examined", query) < 10'000);  // the first guesses take no bounds
+  }
+}
+
 TEST_CASE_FIXTURE(Ledger, "LIMIT ends the read below windows that look only back, and below IN") {
   for (const char* const window :
        {"lag(id) OVER (ORDER BY at NULLS LAST)", "rank() OVER (PARTITION BY amount ORDER BY at NULLS LAST)",

@@ -2,6 +2,8 @@
 #include <fmt/format.h>
 
 #include <array>
+#include <functional>
+#include <ranges>
 
 #include "unit/sql/optimize/sampling.hpp"
 
@@ -72,6 +74,8 @@ TEST_CASE("optimizer: a join for few keys reads as much of ten times the rows") 
            "SELECT n FROM card WHERE id IN (SELECT e.value FROM generate_series(5, 7) e) ORDER BY id",
            ("WITH t(n, b) AS (SELECT v, k FROM sale UNION SELECT 0, id FROM buyer) SELECT n FROM buyer JOIN t ON b = id "
             "WHERE id = 7 ORDER BY 1"),
+           "SELECT n FROM sale s LEFT JOIN bought USING (k) WHERE s.id = 77",
+           "SELECT n FROM (SELECT id AS k FROM buyer) JOIN bought USING (K) WHERE k IN (5, 77) ORDER BY k",
            "SELECT n FROM bought, buyer WHERE id = k AND id BETWEEN 70 AND 72 ORDER BY id",
            "WITH t AS (SELECT k, sum(v) AS n FROM sale GROUP BY k) SELECT n FROM buyer LEFT JOIN t ON k = id WHERE id = 7",
            "SELECT price FROM buyer b LEFT JOIN (sale s JOIN article a ON a.id = s.v) ON s.k = b.id WHERE b.id = 77 ORDER BY 1",
@@ -80,6 +84,48 @@ TEST_CASE("optimizer: a join for few keys reads as much of ten times the rows") 
        })
     check_does_not_grow(small, large, sql);
   CHECK(Analyzed{*small.plain, "SELECT n FROM card WHERE id IN (5, 77, 0)"}.figure("examined") > 3000);
+}
+
+TEST_CASE("optimizer: a change passes the keys of its joins too") {
+  const auto contents = [](Shop& shop) {
+    return run(*shop.client,
+               "SELECT * FROM buyer WHERE name NOT LIKE 'b%' UNION SELECT * FROM article WHERE price > 6 ORDER BY 1, 2");
+  };
+  Shop small{1100}, large{11000}, unoptimized{1100};
+  std::vector<std::string> changes{
+      "UPDATE buyer SET name = n FROM bought o WHERE o.k = buyer.id AND buyer.id BETWEEN 70 AND 72",
+      "UPDATE buyer SET id = -id, name = n FROM bought o WHERE buyer.id = o.k AND buyer.id IN (5, 6)",
+      "WITH t AS (SELECT k, count(*) AS n FROM sale GROUP BY k) UPDATE buyer AS b SET name = n FROM t WHERE k = b.id AND b.id = "
+      "9",
+      "INSERT INTO buyer SELECT -100 - id, n FROM buyer b LEFT JOIN bought ON k = b.id WHERE b.id = 11"};
+  const auto has_window = [](const std::string& relation) { return relation.contains("OVER"); };
+  for (const std::string& relation : relations_of_depth(2) | std::views::filter(std::not_fn(has_window)))
+    changes.push_back(
+        fmt::format("UPDATE article AS b SET price = price + r.n FROM (SELECT k, count(v) AS n FROM {} GROUP BY k) r WHERE r.k = "
+                    "b.id AND b.id = 70",
+                    relation));
+  for (const std::string& sql : changes) {
+    CAPTURE(sql);
+    const Analyzed few{*small.client, sql}, many{*large.client, sql};
+    CHECK(many.figure("examined") < 200);
+    CHECK(many.figure("examined") <= 2 * few.figure("examined"));
+    REQUIRE(run(*unoptimized.plain, sql) == "");
+    CHECK(contents(small) == contents(unoptimized));
+  }
+}
+
+TEST_CASE("optimizer: both queries of a change break a tie alike (ST4)") {
+  Shop shop{1100};
+  REQUIRE(script(*shop.client, "DROP INDEX by_buyer; CREATE INDEX by_buyer ON sale(k, id DESC); ANALYZE") == "");
+  for (const char* const first :
+       {"SELECT k, id FROM sale GROUP BY k",
+        "SELECT * FROM (SELECT k, id, row_number() OVER (PARTITION BY k) AS n FROM sale) WHERE n = 1"}) {
+    CAPTURE(first);
+    REQUIRE(run(*shop.client, fmt::format("UPDATE article AS a SET price = -1 - abs(random() % 2) FROM buyer b, ({}) r "
+                                          "WHERE r.k = b.id AND b.id = 7 AND a.id = r.id / 1100 + 1",
+                                          first)) == "");
+    CHECK(run(*shop.client, "UPDATE article SET price = 0 WHERE price < 0 RETURNING 1") == run(*shop.client, "SELECT 1"));
+  }
 }
 
 TEST_CASE("optimizer: keys do not pass where the other rows count") {

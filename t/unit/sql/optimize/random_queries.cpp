@@ -221,6 +221,9 @@ TEST_CASE("optimizer: random queries give SQLite's answers, whatever the mechani
     both.compare("BEGIN", 1);  // each session reads its own writes
     both.compare("UPDATE p AS x SET a = %A, s = %S WHERE %W", 1);
     both.compare("UPDATE p AS x SET b = %A FROM q y WHERE y.%K = x.%K AND %2", 1);
+    both.compare(
+        "UPDATE p AS x SET b = %A FROM (SELECT %K AS k, count(*) AS n FROM q GROUP BY 1) g WHERE g.k = x.%K AND g.n > 1 AND %F",
+        1);
     both.compare("DELETE FROM q AS x WHERE %F AND EXISTS (SELECT 1 FROM p y WHERE y.%K = x.%K AND %2)", 1);
     for (int i = 0; i < 20; ++i) both.compare("%Q", 2);
   }
