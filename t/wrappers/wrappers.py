@@ -323,6 +323,7 @@ class Filled(Wrapper):
     changes_rows = True
     SIZE_MAX = 4096
     TURN = 25  # statements
+    disabled = ""  # mechanisms
 
     def suits(self, script):
         """The recorded scripts draw numbers and random values, which further rows would change."""
@@ -333,6 +334,10 @@ class Filled(Wrapper):
         run.settings.append(f"SET ddb.batches = {self.batches}" if run.is_postgresql else f"PRAGMA batches = {self.batches}")
         for client in (run.ours, run.peer):
             client.send(run.settings[-1])
+        if self.disabled:
+            run.settings.append(f"PRAGMA disabled_mechanisms = '{self.disabled}'")
+            if (answer := run.ours.send(run.settings[-1])).state:
+                raise Fault(f"{run.settings[-1]}: {answer}")
         self.table, self.undo, self.left = None, None, 0
 
     def before(self, run, text, progress):
@@ -553,6 +558,10 @@ DUMP_AND_LOAD = (
     "ddb-dump --database {database} | ddb-route --database {copy}"
 )
 BACKUP_AND_RESTORE = "ddb-backup full backup && ddb-backup restore --database {database} --as {copy} backup"
+RULES = (
+    "limits, null_order, extremes, expressions, conditions, semi_joins, join_keys, join_indexes, numeric_sums, "
+    "batch_lookups, shared_loads"
+)
 IDLE_FUNCTION = "CREATE FUNCTION public.idle() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RETURN coalesce(new, old); END $$"
 
 
@@ -593,6 +602,7 @@ WRAPPERS = [
     Filled("filled", 0.01, batches="auto"),
     Filled("filled-without-batches", 0.01, batches="off"),
     Filled("filled-in-batches", 0.01, batches="force"),
+    Filled("filled-without-rules", 0.01, batches="off", disabled=RULES),
     Locking("locking", 0.02, only=POSTGRESQL),
     Uncommitted("uncommitted", 0.1),
     Parameters("parameters", 0.15, needs=["strict"], binary=False),
