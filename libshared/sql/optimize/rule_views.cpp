@@ -59,7 +59,8 @@ std::optional<Subtree> query_of_view(Rewrite& rewrite, const View& view) {
 
 void inline_views(Rewrite& rewrite, const Block& block) {
   for (const Source& source : block.sources) {
-    const auto query = source.view != nullptr ? query_of_view(rewrite, *source.view) : std::nullopt;
+    const bool is_read = source.view != nullptr && !source.item->is(NodeKind::target);
+    const auto query = is_read ? query_of_view(rewrite, *source.view) : std::nullopt;
     if (!query) continue;
     rewrite.changes.replace(*source.item, build::subquery(*query));
     if (!source.has_alias) rewrite.changes.add_alias(*source.item->parent, source.label);

@@ -114,6 +114,15 @@ TEST_CASE("optimizer: a change passes the keys of its joins too") {
   }
 }
 
+TEST_CASE("optimizer: UPDATE FROM of a view runs its trigger") {
+  Shop shop{1100};
+  REQUIRE(script(*shop.client, R"(
+    CREATE TRIGGER renames INSTEAD OF UPDATE ON card BEGIN UPDATE buyer SET name = new.name WHERE id = old.id; END;
+    UPDATE card SET name = 'has ' || o.n FROM bought o WHERE o.k = card.id AND card.id = 7;
+    UPDATE card SET name = 'has ' || (SELECT o.n FROM bought o WHERE o.k = card.id) WHERE id = 8)") == "");
+  CHECK(run(*shop.client, "SELECT id FROM buyer WHERE name = 'has 3' ORDER BY 1") == run(*shop.client, "VALUES (7), (8)"));
+}
+
 TEST_CASE("optimizer: both queries of a change break a tie alike (ST4)") {
   Shop shop{1100};
   REQUIRE(script(*shop.client, "DROP INDEX by_buyer; CREATE INDEX by_buyer ON sale(k, id DESC); ANALYZE") == "");
