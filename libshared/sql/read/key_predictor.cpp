@@ -161,6 +161,11 @@ int KeyPredictor::score(uint64_t loop) const {
   return sum;
 }
 
+bool KeyPredictor::has_other_bounds(const KeyPiece& piece) const {
+  const auto pattern = parts_.empty() ? std::nullopt : pattern_of(piece);
+  return pattern && pattern->start_tail + pattern->end_tail != bounds_;
+}
+
 size_t KeyPredictor::predict(std::span<const KeyPiece> pieces, std::vector<OuterRows> outer, Lookahead* lookahead,
                              const Sink& sink) {
   std::vector<Pattern> patterns;

@@ -30,6 +30,8 @@ class KeyPredictor {
   /// Learns from a look-up of these pieces, and predicts those after it, in their order. `outer`: the outermost loop first.
   /// Returns how many rows it has looked at. `lookahead` is asked first, and may be null.
   size_t predict(std::span<const KeyPiece> pieces, std::vector<OuterRows> outer, Lookahead* lookahead, const Sink& sink);
+  /// True if this look-up has other bounds than the last one that predict() has seen. Its guesses would then have none.
+  bool has_other_bounds(const KeyPiece& piece) const;
   /// The last predict() knew where the values come from.
   bool has_source() const { return has_source_; }
 

@@ -137,7 +137,10 @@ void LookupBatcher::add_list(const Lookup& lookup, env::BatchRequest& request) {
 void LookupBatcher::consider_lookahead(const Lookup& lookup) {
   if (std::exchange(last_predicted_, lookups_) + 1 == lookups_) ++unpredicted_;
   const bool does_badly = unpredicted_ >= unpredicted_min || guessed_ >= 2 * hits_ + wasted_guesses_min;
-  if (!lookahead_ && does_badly) start_lookahead(lookup);
+  const auto has_other_bounds = [&] {
+    return (plan_.lower || plan_.upper) && predictor_.has_other_bounds(lookup.pieces.front());
+  };
+  if (!lookahead_ && (does_badly || has_other_bounds())) start_lookahead(lookup);
   if (lookahead_ && unpredicted_ >= unpredicted_min + lookup.work / rows_per_round_trip) lookahead_->allow_costly();
 }
 

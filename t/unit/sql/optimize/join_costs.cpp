@@ -71,7 +71,7 @@ TEST_CASE_FIXTURE(Ledger, "a join of few rows by two bounds searches its index")
   for (const char* const bounds : {"e.at BETWEEN a.id * 90 AND a.id * 90 + 50", "e.at >= a.id * 90 AND e.at < a.id * 90 + 50"}) {
     const std::string join = fmt::format("entry a JOIN entry e ON e.amount = a.id AND {}", bounds);
     const std::string query = fmt::format("SELECT count(*), sum(e.day) FROM {} WHERE a.id <= 49", join);
-    CHECK(figure("examined", query) < 10'000);  // the first guesses take no bounds
+    CHECK(figure("examined", query) < 1000);
   }
 }
 
