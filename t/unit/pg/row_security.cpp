@@ -32,11 +32,12 @@ struct Notes : Talk {
 
 /// Rows 1 and 2 are in the partition one, and the secret is in rest. Ada may do everything with one, and nothing else.
 struct Partitioned : Notes {
-  Partitioned() {
+  explicit Partitioned(const std::string& key = "k") {
+    const std::string create = "CREATE TABLE log (k int, id int, body text) PARTITION BY LIST (" + key + ")";
     for (const char* const text :
-         {"SET ROLE boss", "CREATE TABLE log (k int, id int, body text) PARTITION BY LIST (k)", "CREATE INDEX ON log (id)",
-          "CREATE TABLE one PARTITION OF log FOR VALUES IN (1)", "CREATE TABLE rest PARTITION OF log DEFAULT",
-          "INSERT INTO log VALUES (2, 3, 'secret'), (1, 1, '1'), (1, 2, '2')", "GRANT ALL ON one TO ada"})
+         {"SET ROLE boss", create.c_str(), "CREATE INDEX ON log (id)", "CREATE TABLE one PARTITION OF log FOR VALUES IN (1)",
+          "CREATE TABLE rest PARTITION OF log DEFAULT", "INSERT INTO log VALUES (2, 3, 'secret'), (1, 1, '1'), (1, 2, '2')",
+          "GRANT ALL ON one TO ada"})
       REQUIRE(does(*this, text));
   }
 };
@@ -109,8 +110,10 @@ TEST_CASE("SE13: TRUNCATE empties a partition under FORCE ROW LEVEL SECURITY") {
 }
 
 TEST_CASE("SE13, SE14: a partition has none of its root's policies, and no error tells of another partition") {
-  for (const std::string force : {"FORCE", "NO FORCE"}) {
-    Partitioned log;
+  // A key that is an expression has no index, so a search by id meets the rows of other partitions.
+  for (const auto& [key, force] : std::vector<std::pair<std::string, std::string>>{
+           {"k", "FORCE"}, {"k", "NO FORCE"}, {"(k + 0)", "FORCE"}, {"(k + 0)", "NO FORCE"}}) {
+    Partitioned log{key};
     REQUIRE(does(log, "ALTER TABLE log ENABLE ROW LEVEL SECURITY, " + force + " ROW LEVEL SECURITY; SET ROLE ada"));
     const std::string fails = " WHERE (id = 3 AND body::int > 0) OR (id = 1 AND body::int < 9)";
     CHECK(rows(log, "SELECT id FROM one ORDER BY id") == "1 2");

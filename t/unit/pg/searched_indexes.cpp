@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
+#include "codec/archive.hpp"
 #include "env/random.hpp"
 #include "pg/routine/library.hpp"
 #include "sql/catalog/schema_level.hpp"

@@ -183,7 +183,7 @@ Value as_indexed(Rewriter& rewriter, const Value& bound, Value rewritten) {
   std::optional<Value> portable = portable_function(rewriter, bound);
   if (!portable) return rewritten;
   // Other indexes find the range of the LIKE's prefix only by its own form.
-  return matches ? conjunction({std::move(rewritten), *std::move(portable)}) : *std::move(portable);
+  return matches ? conjunction({rewritten, *portable}) : *std::move(portable);
 }
 
 std::optional<Value> rewrite_portable(Rewriter& rewriter, const Value& bound) {
