@@ -48,7 +48,8 @@ std::vector<const Table*> tables_of(const Block& block) {
 
 /// nullopt: statistics do not tell.
 std::optional<double> rows_to_load(Rewrite& load) {
-  const SyntaxNode* const select = load.s.tree().root()->child(NodeKind::select);
+  const SyntaxNode* const root = load.s.tree().root();
+  const SyntaxNode* const select = root != nullptr ? root->child(NodeKind::select) : nullptr;
   const Estimate* const estimate = select != nullptr ? &load.estimator.of(load.blocks.of(*select)) : nullptr;
   return estimate != nullptr && estimate->sampled && !estimate->relations.empty() ? std::optional{estimate->rows()}
                                                                                   : std::nullopt;

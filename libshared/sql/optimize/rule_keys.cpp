@@ -170,7 +170,7 @@ class KeyPasser {
     double before = 0, after = 0;
     for (const auto& [column, is_read_whole] : tables) {
       const Estimate& estimate = rewrite_.estimator.of(*column.source->block);
-      if (!estimate.sampled || (rewrite_.of_change && is_loaded(rewrite_.s, column.table()))) return 0;
+      if (!estimate.sampled || is_loaded(rewrite_.s, column.table())) return 0;
       const Relation& relation = estimate.of(column.source);
       const double whole = std::min(relation.access_cost(), estimate.cost());
       const bool is_searched = leads_key(column.table(), column.id, relation.fixed);
@@ -225,8 +225,17 @@ bool may_aggregate_outer_rows(Rewrite& rewrite, const SyntaxNode& call) {
 
 /// True if another order of its rows may give it other results, beyond the rounding of sums.
 bool may_depend_on_order(Rewrite& rewrite, const Block& block) {
-  if (rewrite.facts.has_windows(*block.node)) return true;
-  if (!rewrite.facts.has_groups(*block.node)) return false;
+  if (rewrite.facts.has_windows(*block.node) || block.node->parent->child(NodeKind::limit) != nullptr) return true;
+  const bool has_groups = rewrite.facts.has_groups(*block.node);
+  const auto has_several_spellings = [&](const SyntaxNode* name) {  // the first of 'a' and 'A' stands for both
+    const auto column = rewrite.stored.column(block, name);
+    const Column* const declared = column ? column->declared() : nullptr;
+    return declared != nullptr && (declared->collation == Collation::nocase || declared->collation == Collation::rtrim);
+  };
+  if ((has_groups || block.distinct || block.compound) &&
+      std::ranges::any_of(find_nodes(block.results(), NodeKind::column), has_several_spellings))
+    return true;
+  if (!has_groups) return false;
   const auto is_order_free = [&](const SyntaxNode& call) {
     const std::string name = to_lower(rewrite.s.name(call.token));
     return std::ranges::contains(std::array{"count", "min", "max", "sum", "total", "avg"}, name) ||
@@ -281,12 +290,13 @@ void pass_join_keys(Rewrite& rewrite, const Block& block) {
   if (!joins_stage && std::ranges::none_of(selects, is_join_of_others)) return;
   const auto is_outer_aggregate = [&](const SyntaxNode& node) { return may_aggregate_outer_rows(rewrite, node); };
   if (has_volatile_call(rewrite) || rewrite.s.tree().may_have(rewrite.s.all(), is_outer_aggregate)) return;
+  const auto is_load = [&](const SyntaxNode& node) { return is_internal_call(rewrite.s, node, internal::load_function); };
+  const bool of_change = rewrite.of_change || rewrite.s.tree().may_have(rewrite.s.all(), is_load);  // EXPLAIN has only the load
   // The load and the stage decide apart whether keys pass, and must still agree on the rows (ST4).
-  if (rewrite.of_change && std::ranges::any_of(selects, [&](const Block& one) { return may_depend_on_order(rewrite, one); }))
-    return;
+  if (of_change && std::ranges::any_of(selects, [&](const Block& one) { return may_depend_on_order(rewrite, one); })) return;
   KeyPasser passer{rewrite};
   for (const Block& one : selects)
-    if (!rewrite.of_change || is_read_before_writes(rewrite.s, *one.node)) passer.add_joins_of(one);
+    if (!of_change || is_read_before_writes(rewrite.s, *one.node)) passer.add_joins_of(one);
   if (joins_stage) passer.add_joins_of(rewrite.blocks.of(root));
   passer.change_blocks();
 }

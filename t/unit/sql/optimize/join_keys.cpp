@@ -128,6 +128,7 @@ TEST_CASE("optimizer: both queries of a change break a tie alike (ST4)") {
   REQUIRE(script(*shop.client, "DROP INDEX by_buyer; CREATE INDEX by_buyer ON sale(k, id DESC); ANALYZE") == "");
   for (const char* const first :
        {"SELECT k, id FROM sale GROUP BY k",
+        "SELECT d.* FROM buyer JOIN (SELECT DISTINCT k, id FROM sale) d ON k = buyer.id WHERE buyer.id = 7 LIMIT 1",
         "SELECT * FROM (SELECT k, id, row_number() OVER (PARTITION BY k) AS n FROM sale) WHERE n = 1"}) {
     CAPTURE(first);
     REQUIRE(run(*shop.client, fmt::format("UPDATE article AS a SET price = -1 - abs(random() % 2) FROM buyer b, ({}) r "
