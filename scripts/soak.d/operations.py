@@ -315,10 +315,16 @@ def split(world: World, random: Random) -> None:
 def merge(world: World, random: Random) -> None:
     ranges = world.cluster.rows("ddb-split", "list")
     fitting = [left["id"] for left, right in pairwise(ranges) if left["replicas"] == right["replicas"]]
-    if not fitting:
-        world.cluster.attempt("ddb-split", "at", random.choice(TABLES), random.randrange(1000))
-        raise TryAgain("no neighbours were on the same nodes")
-    world.cluster.attempt("ddb-split", "merge", random.choice(fitting))
+    if fitting:
+        try:
+            world.cluster.attempt("ddb-split", "merge", random.choice(fitting))
+            return
+        except TryAgain as refusal:
+            # The rule of a cached table holds its boundaries, and no others may fit.
+            if "begins or ends behind range" not in str(refusal):
+                raise
+    world.cluster.attempt("ddb-split", "at", random.choice(TABLES), random.randrange(1000))
+    raise TryAgain("no neighbours were on the same nodes and under the same rule")
 
 
 def drain(world: World, random: Random) -> None:
