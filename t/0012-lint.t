@@ -16,7 +16,7 @@ older=':!libshared/sql/schema/foreign_key.cpp :!libshared/sql/schema/alter_table
 	:!libshared/sql/numbering/row_ids.hpp :!libshared/sql/parse/schema.cpp :!libshared/sql/row/row_expressions.cpp
 	:!libshared/sql/condition/index_expressions.cpp :!libshared/pg/catalog/constraints.cpp :!libshared/pg/catalog/settings.cpp
 	:!libshared/pg/protocol/copy_in.cpp :!libshared/pg/type/zone.cpp :!libshared/pg/type/zone.hpp :!libshared/shell/dump.cpp'
-linted=61028d7e # .ci/run has passed on it
+linted=a930595a # this test has passed on it
 git -C "$top" cat-file -e "$first^{commit}" 2>/dev/null || test_skip_all 'no history: it is not a clone'
 clang_tidy=$(command -v clang-tidy-22) || test_skip_all 'no clang-tidy 22, which can read the library of GCC 16'
 test_expect_success 'the history has the commit that was linted' 'git -C "$top" cat-file -e "$linted^{commit}"'
