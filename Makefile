@@ -19,8 +19,10 @@ SHAREABLE := -fPIC -fno-semantic-interposition -fvisibility=hidden
 PORTABLE := -fsigned-char -ffp-contract=off
 DROP_UNUSED := -ffunction-sections -Wl,--gc-sections
 ALL_CXXFLAGS := -std=c++23 -Ilibshared -DSQLITE_ENABLE_PREUPDATE_HOOK -MMD -MP -pthread $(SHAREABLE) $(PORTABLE) $(DROP_UNUSED) $(WARNINGS) $(WERROR) $(CXXFLAGS)
+# -O2, or the -O1 of `scripts/check --ci`. It is empty in a build for debugging or with sanitizers.
+OPTIMIZED := $(if $(findstring -fsanitize,$(CXXFLAGS)),,$(filter -O1 -O2,$(CXXFLAGS)))
 # Abseil's assertions take half of a B-tree's time. Ours (DDB_ASSERT) stay in every build.
-ALL_CXXFLAGS += $(if $(filter -O2,$(CXXFLAGS)),-DNDEBUG)
+ALL_CXXFLAGS += $(if $(OPTIMIZED),-DNDEBUG)
 # The checks of libstdc++ add 6 to 9 percent to the instructions of a scan, so only builds with sanitizers have them.
 ALL_CXXFLAGS += $(if $(findstring -fsanitize,$(CXXFLAGS)),-D_GLIBCXX_ASSERTIONS)
 # On x86, g++ clears a struct with `rep stos`, which takes longer to start than a few stores take.
@@ -184,7 +186,7 @@ endif
 # No statement runs in these programs, and -Og compiles in two thirds of the time. It must reach no server: of the copies of an inline
 # function, the linker keeps the first, however slow it is. Without two options that -O2 implies, g++ ignores the precompiled header.
 $(call objects,libshared/console tools/ddb-console tools/ddb-status): private ALL_CXXFLAGS += \
-  $(if $(filter -O2,$(CXXFLAGS)),-Og $(if $(GCC_ON_X86),-munroll-only-small-loops -mvzeroupper))
+  $(if $(OPTIMIZED),-Og) $(if $(filter -O2,$(OPTIMIZED)),$(if $(GCC_ON_X86),-munroll-only-small-loops -mvzeroupper))
 
 # A statement by key passes through these, in hundreds of short calls that move a string or copy a shared pointer.
 # To inline them saves a twentieth of its instructions.
@@ -192,7 +194,7 @@ MORE_INLINING := early-inlining-insns=14 max-inline-insns-single=200 max-inline-
 ON_EACH_STATEMENT := codec proto net client txn pg.top pg.wire pg.protocol pg.session pg.execute \
   pg.query-print sql.top sql.parse sql.tree sql.catalog sql.write sql.execute sql.session
 $(call objects,$(addprefix libshared/,$(ON_EACH_STATEMENT))): private ALL_CXXFLAGS += \
-  $(if $(findstring clang,$(CXX)),,$(addprefix --param=,$(MORE_INLINING)))
+  $(if $(findstring clang,$(CXX))$(filter -O1,$(CXXFLAGS)),,$(addprefix --param=,$(MORE_INLINING)))
 
 # At -O2, g++ vectorizes only loops that need no test at run time.
 $(call objects,libshared/batch): private ALL_CXXFLAGS += -ftree-vectorize
@@ -323,7 +325,7 @@ $(BUILD)/t/%.o: private ALL_CXXFLAGS += -It
 # The tests themselves need no speed: half of the time of compiling them.
 $(BUILD)/t/unit%.o $(BUILD)/t/unit/%.gch: private ALL_CXXFLAGS += -O0 -DDOCTEST_CONFIG_SUPER_FAST_ASSERTS -Wno-shadow
 # But these spend most of their time in their own models.
-$(call objects,t/unit/policy t/unit/lmdb): ALL_CXXFLAGS += $(if $(filter -O2,$(CXXFLAGS)),-O1)
+$(call objects,t/unit/policy t/unit/lmdb): ALL_CXXFLAGS += $(if $(OPTIMIZED),-O1)
 
 # The simulator: whole clusters of cores from one seed.
 $(BUILD)/sim: $(call objects,t/sim) $(BUILD)/libddbcore.a

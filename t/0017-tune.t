@@ -1,5 +1,5 @@
 #!/bin/sh
-# What `make tuned` does when it fails, and its list of hot functions. When it succeeds, as in .ci/run, all other tests run on its servers.
+# What `make tuned` does when it fails, and its list of hot functions. When it succeeds, as in `scripts/check --all`, all other tests run on its servers.
 test_ci_only=yes
 . t/lib/tap.sh
 . "$top/t/lib/cluster.sh"
