@@ -15,7 +15,7 @@ struct Problem;
 constexpr Duration crash_warning_lasts = std::chrono::hours{1};
 
 struct Crash {
-  int64_t at = 0;      // Unix seconds
+  int64_t millis = 0;  // since 1970
   std::string text{};  // "node 2 crashed with SIGSEGV"
 };
 

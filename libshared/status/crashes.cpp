@@ -43,9 +43,7 @@ proto::StubEvent gateway_crash_event(const std::string& address, const proto::Ev
 
 std::vector<keeper::Crash> read_crashes(keeper::Cluster& cluster, const keeper::ClusterHealth& health) {
   std::vector<keeper::Crash> crashes;
-  const auto add = [&](uint64_t millis, std::string text) {
-    crashes.push_back({static_cast<int64_t>(millis / 1000), std::move(text)});
-  };
+  const auto add = [&](uint64_t millis, std::string text) { crashes.push_back({static_cast<int64_t>(millis), std::move(text)}); };
   for (const Event& event : recent_events_of_stores(cluster, health))
     if (event.name == crash_event_name) add(event.millis, event.source + " " + event.text);
   const auto reported = cluster.meta().range(proto::stub_event_prefix, prefix_end(proto::stub_event_prefix));
