@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "sql/write/with_parts.hpp"
+
 namespace ddb::sql {
 
 CallStack::CallStack(const SessionSettings& settings, Workspace& work, CurrentTransaction& txn)
@@ -39,6 +41,7 @@ SqlResult<void> CallStack::begin_nested_definition() {
     return refuse_nested("a function cannot change the schema while the calling statement reads rows",
                          "call it from a loop of PL/pgSQL: FOR r IN SELECT ... LOOP");
   note_lasting_change();
+  ++nested_definitions_;
   return begin_nested_write();
 }
 
@@ -52,6 +55,23 @@ CallStack::Reading::Reading(CallStack& stack, const Plan& plan, Cursors cursors)
 
 CallStack::Reading::~Reading() {
   if (past_) buffer_.see(nullptr);
+}
+
+CallStack::Started::Started(CallStack& stack) : start_{stack.frame_.start, start_of(stack)} {}
+
+StatementStart CallStack::Started::start_of(CallStack& stack) {
+  const StackFrame& frame = stack.frame_;
+  WriteBuffer& buffer = stack.txn_->buffer();
+  if (frame.start.writes != nullptr) return frame.start;
+  if (frame.with != nullptr) return {&*frame.with->snapshot, stack.nested_definitions_};
+  if (buffer.seen() != nullptr) return {};
+  return {frame.snapshot != nullptr ? frame.snapshot : &past_.emplace(buffer), stack.nested_definitions_};
+}
+
+/// An index that a function has made since the start has no entries as of then.
+const WriteBuffer::Past* CallStack::stable_writes() const {
+  const bool holds = frame_.start.writes != nullptr && frame_.start.definitions == nested_definitions_;
+  return holds ? frame_.start.writes : txn_->buffer().seen();
 }
 
 CallStack::BetweenSteps::BetweenSteps(CallStack& stack, bool sees_past, bool shares_loads)

@@ -42,6 +42,12 @@ struct RunningStatement {
   int64_t rows_before_failure = 0;      // that it had changed itself
 };
 
+/// The moment at which a statement began, for its STABLE functions (RT1).
+struct StatementStart {
+  const WriteBuffer::Past* writes = nullptr;  // nullptr: they see what the calling query sees
+  uint64_t definitions = 0;                   // that functions had made by then
+};
+
 /// The state of the innermost running statement, or of a trigger in SQLite's dialect within it.
 struct StackFrame {
   bool check_unique = false;  // nested statements look their new keys up at once
@@ -61,6 +67,7 @@ struct StackFrame {
   size_t returned_bytes = 0;                    // of those in memory
   WithParts* with = nullptr;                    // the WITH that it is a part of
   const WriteBuffer::Past* snapshot = nullptr;  // that its queries read (SN1); nullptr: the present
+  StatementStart start = {};
 };
 
 /// Holds the top of the stack, and decides what a nested statement may do. Whoever nests saves the enclosing state by a Restore.
@@ -109,6 +116,20 @@ class CallStack {
     std::optional<WriteBuffer::Past> past_;
   };
 
+  /// While it lives, the running statement remembers its start for its STABLE functions, unless it does already.
+  class Started {
+   public:
+    explicit Started(CallStack& stack);
+
+   private:
+    StatementStart start_of(CallStack& stack);
+
+    std::optional<WriteBuffer::Past> past_;
+    Restore<StatementStart> start_;
+  };
+  /// The writes that a STABLE function sees if it is called now; nullptr: all.
+  const WriteBuffer::Past* stable_writes() const;
+
   /// The scope in which something else runs between two steps of a query.
   class BetweenSteps {
    public:
@@ -133,6 +154,7 @@ class CallStack {
   bool is_writing_ = false;
   bool is_in_stage_ = false;
   uint64_t nested_writes_ = 0;
+  uint64_t nested_definitions_ = 0;
   uint64_t lasting_changes_ = 0;
 };
 

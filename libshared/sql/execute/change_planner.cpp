@@ -315,7 +315,7 @@ SqlResult<void> ChangePlanner::add_programs(const ParsedStatement& s, const Tabl
   const auto has_call = [](const Column& column) { return calls_routine(column.default_sql); };
   const bool by_default =
       inserts && (table != nullptr ? std::ranges::any_of(table->columns, has_call) : temporary_.calls_routine());
-  if (by_default || plan.effects.calls_routine) plan.calls.emplace();
+  if (by_default || plan.effects.calls_routine) plan.calls = RoutineUse{.calls_stable = by_default || has_stable_call(s)};
   if (!triggers && !plan.calls) return {};
   programs.assigned = !dml.upsert.empty() && never_updates(s, dml) ? nullptr : assigned_by(s);
   const Event event = inserts ? Event::insert : plan.kind == StatementKind::update ? Event::update : Event::erase;

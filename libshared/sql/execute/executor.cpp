@@ -100,7 +100,8 @@ SqlResult<Outcome> Executor::run_nested(const Request& request, RowSink& sink, A
                        .within_change = within_change,
                        .is_stable = caller.is_stable,
                        .pins_schema = caller.pins_schema,
-                       .needs_snapshot = caller.needs_snapshot}};
+                       .needs_snapshot = caller.needs_snapshot,
+                       .start = work_.triggers().statement().tests_condition ? caller.start : StatementStart{}}};
   const Restore statement{stack_.statement(),
                           {.sql = request.sql,
                            .has_truncate_privilege = request.has_truncate_privilege,

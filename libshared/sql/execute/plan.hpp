@@ -141,6 +141,7 @@ struct TemporaryDdlPlan {};
 struct RoutineUse {
   bool reads_relations = true;    // false: it certainly names no table or view
   bool has_cursors = true;        // false: nor any other source of rows; of `ahead`, if there is one
+  bool calls_stable = true;       // false: only its views may call a STABLE function
   bool has_marked_calls = false;  // RT5
   Query ahead{};                  // the argument of pg_ahead()
   std::string behind{};           // the statement with one more parameter in its place; else its text, if RT5 needs it

@@ -129,6 +129,11 @@ SqlError error_at(const ParsedStatement& s, size_t offset, Error error) {
   return out;
 }
 
+bool has_stable_call(const ParsedStatement& s) {
+  return s.tree().may_have(
+      s.all(), [&](const SyntaxNode& node) { return node.is(NodeKind::call) && s.is(node.token, stable_call_function); });
+}
+
 bool is_marked_call(const ParsedStatement& s, const SyntaxNode& node) {
   return node.is(NodeKind::call) && s.is(node.token, call_function) && node.children.size() > 1 &&
          s.name(node[1].span.first).starts_with(once_mark);

@@ -80,6 +80,7 @@ SqlResult<Value> RoutineCalls::call(std::span<const ValueView> arguments, bool i
   const auto outside = progress_.outside_step();
   const Restore stable{stack_.frame().is_stable, is_stable};
   const WriteBuffer::Past* const past = txn_->buffer().seen();
+  if (is_stable) txn_->buffer().see(stack_.stable_writes());
   auto result = work_.routines()->call(arguments);
   txn_->buffer().see(past);  // a definition has read the present
   return result;
@@ -132,6 +133,8 @@ SqlResult<BoundPlan> RoutineCalls::call_ahead(BoundPlan bound) {
 }
 
 SqlResult<void> RoutineCalls::step_with_calls(BoundPlan bound, const Step& step) {
+  std::optional<CallStack::Started> started;  // a query of relations remembers its start by Reading
+  if (const auto& use = bound.plan->calls; use && use->calls_stable && !use->reads_relations) started.emplace(stack_);
   const CallStack::Reading before{stack_, *bound.plan, CallStack::Reading::Cursors::closed};
   auto rest = call_ahead(std::move(bound));
   if (!rest) return std::unexpected(rest.error());

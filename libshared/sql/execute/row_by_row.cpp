@@ -28,6 +28,8 @@ class RowByRow : private TriggerContext {
       : TriggerContext{context}, bound_{bound}, plan_{*bound.plan}, change_{change}, returned_{returned} {}
 
   SqlResult<int64_t> run() {
+    std::optional<CallStack::Started> started;  // defaults, policies and RETURNING are computed after the earlier rows
+    if (may_call_stable()) started.emplace(stack_);
     const bool acted = std::exchange(stack_.frame().defers_actions, true);
     const auto done = change_.event == Event::insert && !interleaves() ? insert_all() : each_row();
     stack_.leave_stage();
@@ -45,6 +47,11 @@ class RowByRow : private TriggerContext {
     const bool calls =
         planned && planned->source_calls && (!planned->fires_before || stack_.statement().effects.routines_use_rows);
     return (calls || change_.has_late_values) && !plan_.reads_temporary && change_.target != Target::temporary;
+  }
+  bool may_call_stable() const {
+    const auto has_calling_condition = [](const TriggerSet::One& one) { return one.traits.condition_calls; };
+    return (plan_.calls && plan_.calls->calls_stable) ||
+           (programs_.triggers && std::ranges::any_of(programs_.triggers->all, has_calling_condition));
   }
   bool is_stored() const { return change_.target == Target::table; }
 
@@ -424,6 +431,9 @@ class RowByRow : private TriggerContext {
     }
     if (!done) return done;
     const SnapshotReads reads{work_.tables(), stack_.frame().snapshot};
+    // Without a snapshot, SQLite may run a rule within this step, whose functions must see the present (SN1).
+    const bool has_snapshot = staging_.snapshot != Staging::Snapshot::none;
+    const Restore start{stack_.frame().start, has_snapshot ? stack_.frame().start : StatementStart{}};
     if (is_stored()) work_.stages().set_pass(Stages::Pass::real), work_.stages().begin_row(true);
     bind((*plan)->main, row, places, identity);
     stack_.frame().fired =

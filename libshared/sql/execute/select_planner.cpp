@@ -47,6 +47,7 @@ RoutineUse SelectPlanner::calls_of(const ParsedStatement& s, size_t parameters) 
         schema_.find_table(name) != nullptr || schema_.find_object(name) != nullptr || temporary_.owns({}, name);
   }
   use.has_cursors |= use.reads_relations;
+  use.calls_stable = has_stable_call(s);
   use.has_marked_calls = tree.may_have(s.all(), [&](const SyntaxNode& node) { return is_marked_call(s, node); });
   for (const SyntaxNode* const call : ahead_calls(s)) {
     Replacements changes{s};

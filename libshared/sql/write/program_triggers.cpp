@@ -249,7 +249,9 @@ SqlResult<bool> ProgramTriggers::applies(const TriggerSet::One& one, Change& cha
   }
   if (!one.traits.has_condition) return true;
   auto truncation = std::exchange(truncation_, std::nullopt);
+  statement_.tests_condition = true;
   auto holds = routines_->applies({one.trigger, change.event, change.old_row, change.new_row});
+  statement_.tests_condition = false;
   truncation_ = std::move(truncation);
   return holds;
 }

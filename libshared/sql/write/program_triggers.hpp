@@ -75,6 +75,7 @@ class ProgramTriggers {
     std::optional<Change> written = {};  // the last row of a relation with bodies
     std::shared_ptr<Parts> parts = {};   // that it is one of; nullptr: it is whole
     std::shared_ptr<Parts> nested = {};  // of a statement that its programs run
+    bool tests_condition = false;        // a nested statement is the WHEN of a trigger, which belongs to this one (RT1)
   };
   struct Truncation {
     std::string table;

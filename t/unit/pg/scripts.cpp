@@ -61,6 +61,7 @@ void run_script(const std::string& name, const Bystanders& bystanders = {}) {
 TEST_CASE("script: policies choose and check rows, and no error tells of a hidden one (SE13, SE14)") { run_script("policies"); }
 TEST_CASE("script: subqueries in RETURNING see the rows as they were") { run_script("returning"); }
 TEST_CASE("script: functions are called where and as often as PostgreSQL calls them (RT1)") { run_script("calls"); }
+TEST_CASE("script: a STABLE function sees no write of its statement (RT1)") { run_script("stable"); }
 TEST_CASE("script: triggers run for every writer, in PostgreSQL's order (RT2, RT3)") { run_script("triggers"); }
 TEST_CASE("script: functions write in RETURNING, DO UPDATE and rules, and define beside a query (RT1, RT2)") {
   run_script("within");
