@@ -63,7 +63,7 @@ StatementStart CallStack::Started::start_of(CallStack& stack) {
   const StackFrame& frame = stack.frame_;
   WriteBuffer& buffer = stack.txn_->buffer();
   if (frame.start.writes != nullptr) return frame.start;
-  if (frame.with != nullptr) return {&*frame.with->snapshot, stack.nested_definitions_};
+  if (frame.with != nullptr) return {&*frame.with->snapshot, frame.with->definitions};
   if (buffer.seen() != nullptr) return {};
   return {frame.snapshot != nullptr ? frame.snapshot : &past_.emplace(buffer), stack.nested_definitions_};
 }

@@ -97,6 +97,7 @@ class CallStack {
   SqlResult<void> begin_nested_definition();
   /// Counts both, over the life of the session.
   uint64_t nested_writes() const { return nested_writes_; }
+  uint64_t nested_definitions() const { return nested_definitions_; }
   /// Notes a change that the failure of the enclosing statement will not undo.
   void note_lasting_change() { ++lasting_changes_; }
   uint64_t lasting_changes() const { return lasting_changes_; }

@@ -212,7 +212,10 @@ SqlResult<Outcome> Executor::run_bound(const BoundPlan& bound, env::LockMode loc
 SqlResult<Outcome> Executor::run_part(const BoundPlan& bound, env::LockMode locks, RowSink& sink,
                                       const ProgramTriggers::Parts& parts) {
   const std::shared_ptr<WithParts> with = parts.with;  // the last part clears `parts`
-  if (!with->snapshot) with->snapshot.emplace(txn_->buffer());
+  if (!with->snapshot) {
+    with->snapshot.emplace(txn_->buffer());
+    with->definitions = stack_.nested_definitions();
+  }
   with->has_later_change = parts.next == NextPart::change;
   const uint64_t held = with->held.size();
   if (held > 0 && !with->has_later_change && (bound.plan->is_temporary() || !bound.plan->changes()))

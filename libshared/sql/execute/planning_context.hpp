@@ -50,7 +50,7 @@ IsTemporary temporary_names(const Temporary& temporary);
 SqlError error_at(const ParsedStatement& s, size_t offset, Error error);
 /// RT5: the query may stop for this call of a stored function.
 bool is_marked_call(const ParsedStatement& s, const SyntaxNode& node);
-/// True if the statement itself calls a stored function that is declared STABLE.
+/// True if the statement itself calls a stored function that is not VOLATILE.
 bool has_stable_call(const ParsedStatement& s);
 
 }  // namespace ddb::sql
