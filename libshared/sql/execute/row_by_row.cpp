@@ -255,7 +255,7 @@ class RowByRow : private TriggerContext {
     if (!upserts) changed_ += bodies.changed_instead();
     if (!goes_on || !bodies.returned()) return goes_on;
     if (!change_.has_returning) return false;
-    const Restore start{stack_.frame().start, {}};  // RETURNING belongs to an action of the rule, and sees the actions before it
+    const Restore start{stack_.frame().start, {}};  // RETURNING must see what the rule's earlier actions have written
     for (Values row : *bodies.returned()) {
       if (row.size() != change_.columns.size())
         return refuse(SqlState::invalid_object_definition,

@@ -1,10 +1,10 @@
 // Stored functions and triggers whose bodies are programs, which a higher room interprets (pg/routine).
 //
-// A statement calls a function as pg_call('name(types)', ...), or as pg_call_stable() if the function does not write. The program runs its
+// A statement calls a function as pg_call('name(types)', ...), or as pg_call_stable() if the function is not VOLATILE. The program runs its
 // own statements on the same session, nested in the calling one:
 //
 //   RT1. A statement does not see what its nested statements write. A nested statement sees all earlier writes, except in a stable
-//        function, which sees what its caller sees.
+//        function, which sees those from before the calling statement began.
 //   RT2. Nothing is written while SQLite runs another write, because SQLite can neither open a savepoint nor keep a new stage then. So a
 //        change that calls functions or has BEFORE triggers runs row by row (row_change.hpp). A CHECK can call only programs that read.
 //        A trigger in SQLite's dialect that may lead to a program runs between the rows too, statement by statement (trigger_body.hpp).
